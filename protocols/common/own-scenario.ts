@@ -33,5 +33,5 @@ function definer(more: Pick<ScenarioOptions, 'ownFiles'>): typeof scenario {
 
 function own<T extends ScenarioOptions>(parts: T): T {
   const sometimes = (parts.sometimes ?? []).map((state) => ({ kind: 'conformance', ...state }))
-  return { ...parts, conformance: true, sometimes }
+  return { ...parts, conformance: true, listsAllChecks: true, sometimes }
 }

@@ -1,4 +1,4 @@
-import { adaptable, type Adaptable, type AdaptableOptions, InputError, type ProcessFactory } from 'seedbed'
+import { adaptable, type Adaptable, type AdaptableOptions, InputError, type Check, type ProcessFactory, type ScenarioOptions } from 'seedbed'
 import { asTestMistake } from '../../src/engine/input/input-error.js'
 import type { FactoryTraits } from '../../src/runs/scenario/factory-traits.js'
 import type { OptionRules } from './option-rules.js'
@@ -8,6 +8,10 @@ interface Requirements<O> extends AdaptableOptions<O>, Pick<FactoryTraits, 'isOp
   readonly options: OptionRules<O>
   /** Returns how many of `count` servers the protocol needs for progress. Default: a majority. */
   readonly quorum?: (count: number, options: O) => number
+  /** Returns the checks that the options imply in a scenario. */
+  readonly implies?: (parts: ScenarioOptions, options: O) => readonly Check[]
+  /** Returns further properties of the factory. */
+  readonly describe?: (options: O) => object
 }
 
 export const majorityOfServers = (count: number): number => Math.floor(count / 2) + 1
@@ -19,7 +23,7 @@ export const allServers = (count: number): number => count
 export function readyFactory<F extends (options?: any, classes?: any) => ProcessFactory>(
   name: string,
   make: F,
-  { options: rules, quorum, isOperatorCommand, ...rest }: Requirements<NonNullable<Parameters<F>[0]>>,
+  { options: rules, quorum, implies, describe, isOperatorCommand, ...rest }: Requirements<NonNullable<Parameters<F>[0]>>,
 ): Adaptable<F> {
   const validated = (given?: NonNullable<Parameters<F>[0]>, classes?: object): ProcessFactory => {
     const hasSubclass = typeof classes === 'function' || Object.values(classes ?? {}).some(Boolean)
@@ -27,10 +31,11 @@ export function readyFactory<F extends (options?: any, classes?: any) => Process
     // Without options, the default parameter of `make` applies.
     const hasDefault = given === undefined && make.length === 0
     const factory = withInputErrors(name, () => make(hasDefault ? undefined : options, classes))
-    return Object.assign(factory, {
+    return Object.assign(factory, describe?.(options), {
       isUnchanged: !hasSubclass,
       ...(isOperatorCommand && { isOperatorCommand }),
       ...(quorum && { defaultQuorum: (count: number) => quorum(count, options) }),
+      ...(implies && { listImpliedChecks: (parts: ScenarioOptions) => implies(parts, options) }),
     } satisfies FactoryTraits)
   }
   return adaptable(name, validated as F, rest)

@@ -34,6 +34,8 @@ export interface RaftFields<S = any> {
   readonly lastApplied?: (server: S) => number
   /** The last index that would survive a crash. Default: the end of the log. */
   readonly durableIndex?: (server: S) => number
+  /** The term that would survive a crash. Default: the last term that the server has sent in a message. */
+  readonly durableTerm?: (server: S) => number
   /** The voters, if they can change. Default: all servers. */
   readonly configuration?: (server: S) => {
     readonly voters: readonly string[]
@@ -83,6 +85,7 @@ export function asRaft<S extends object>(server: Factory<S>, fields: RaftFields<
     commitIndex: true,
     lastApplied: true,
     durableIndex: true,
+    durableTerm: true,
     configuration: true,
     leaderId: true,
     hearsLeader: true,

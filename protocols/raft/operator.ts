@@ -1,4 +1,4 @@
-import { type ClientEnv, type NodeId, type ProcessFactory } from 'seedbed'
+import { type ClientEnv, InputError, type NodeId, type ProcessFactory, type RandomStream, type ScenarioOptions } from 'seedbed'
 import {
   LogClient,
   LogSessionClient,
@@ -9,6 +9,8 @@ import {
 import type { Json } from 'seedbed/protocols/state-machines'
 import type { ConfigurationChange } from './extensions/configuration.js'
 import type { OperatorRequest } from './messages.js'
+import type { RaftOptions } from './options.js'
+import type { Operator } from '../replicated-log/operator.js'
 import { readyFactory } from '../common/ready-factory.js'
 import { LOG_CLIENT_RULES } from '../common/consensus-rules.js'
 
@@ -69,3 +71,30 @@ export const raftSessionOperator = readyFactory(
   },
   { options: LOG_CLIENT_RULES, isOperatorCommand },
 )
+
+/** Returns how `withOperator` works with servers that have these options. */
+export function createOperator({ membership = 'fixed' }: RaftOptions): Operator {
+  const drawCommand = (random: RandomStream, servers: readonly NodeId[]): OperatorCommand => {
+    const [one, ...others] = random.shuffle(servers) as [NodeId, ...NodeId[]]
+    if (membership === 'fixed' || random.chance(0.2)) return { f: 'transferLeadership', to: one }
+    const f = 'changeMembership'
+    if (membership === 'joint' && random.chance(0.3))
+      return { f, add: others.slice(0, random.int(1, 2)), remove: [one, ...others.slice(2, random.int(2, 3))] }
+    return { f, [random.pick(['add', 'add', 'add', 'add', 'remove', 'remove', 'remove', 'learn'])]: [one] }
+  }
+  return { drawCommand, prepare: useOperatorClients }
+}
+
+/** Replaces the unchanged clients of a log by those that can also send an operator's commands. */
+function useOperatorClients(parts: ScenarioOptions): ScenarioOptions {
+  const clients = parts.clients!
+  const { madeBy, options, classes } = clients.process as Record<string, any>
+  if ('isOperatorCommand' in clients.process) return parts
+  if (classes !== undefined || (madeBy !== 'logClient' && madeBy !== 'logSessionClient'))
+    throw new InputError(
+      'withOperator',
+      'needs the clients of raftClient(), raftSessionClient() or raftOperator(), because others cannot send these commands to Raft',
+    )
+  const create = madeBy === 'logClient' ? raftOperator : raftSessionOperator
+  return { ...parts, clients: { ...clients, process: create(options) } }
+}

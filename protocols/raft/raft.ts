@@ -12,6 +12,8 @@ import {
 import { RaftRecovery } from './extensions/recovery.js'
 import { formatMessageLabel, createServerView } from './view.js'
 import { readyFactory } from '../common/ready-factory.js'
+import { listImpliedChecks } from './invariants/implied.js'
+import { createOperator } from './operator.js'
 
 /**
  * A Raft server (Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", extended version): Figure 2 and
@@ -172,5 +174,7 @@ export const raft = readyFactory(
     options: RAFT_OPTION_RULES,
     // After membership changes, any one server may be the only voter.
     quorum: (count, { membership = 'fixed' }) => (membership === 'fixed' ? Math.floor(count / 2) + 1 : count),
+    implies: (parts, options) => listImpliedChecks(parts, resolveRaftSettings(options)),
+    describe: (options) => ({ operator: createOperator(options) }),
   },
 )

@@ -16,6 +16,8 @@ export interface LogClientOptions {
   readonly timeout?: number
 }
 
+export const DEFAULT_CLIENT_OPTIONS: Required<LogClientOptions> = { retry: [400, 500], timeout: 4_000 }
+
 /**
  * A client of a replicated log (Ongaro & Ousterhout, §8). It sends requests to the server that it believes to be the
  * leader, follows redirects, and retries with the same serial number until it gets an answer or gives up.
@@ -37,7 +39,7 @@ export class LogClient implements ClientProcess<ClientAnswer, Json> {
     protected readonly env: ClientEnv<NumberedRequest>,
     options: LogClientOptions = {},
   ) {
-    this.options = { retry: [400, 500], timeout: 4_000, ...options }
+    this.options = { ...DEFAULT_CLIENT_OPTIONS, ...options }
     this.servers = env.nodes('server')
     this.target = env.random('server').pick(this.servers)
   }

@@ -1,6 +1,7 @@
 export { Sessions } from 'seedbed'
 export { type LogCommand, redirect, type ReplicatedLog, type Session } from './replicated-log.js'
 export { LogClient, logClient, type LogClientOptions, LogSessionClient, logSessionClient } from './client.js'
+export { withOperator } from './operator.js'
 export { catchesUp, type CatchesUpOptions } from './progress.js'
 export { agreement, integrity, replicatedLogInvariants } from './invariants.js'
 export type { ClientAnswer, ClientRequest, NotLeader, NumberedRequest, RegisterClient } from './messages.js'

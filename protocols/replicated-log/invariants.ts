@@ -1,6 +1,7 @@
 import { type Check, type MessageView, type NodeView } from 'seedbed'
 import { encodeSnapshot, refusalIn } from '../../src/engine/kernel/internal.js'
-import { readingInvariant, Unreadable } from 'seedbed/protocols/view'
+import { PASS } from 'seedbed/check'
+import { readingInvariant, readingMonitor, Unreadable } from 'seedbed/protocols/view'
 import { describe, nameOf } from '../view/process-reader.js'
 import type { ClientRequest } from './messages.js'
 import type { LogCommand, ReplicatedLog } from './replicated-log.js'
@@ -196,27 +197,43 @@ class States {
  * snapshots, because a server that installs one adopts its state.
  * @internal
  */
-export const replicasAgree = guarantee(
-  readingInvariant<ReplicatedLog>('replicas-agree', () => {
+export const replicasAgree = createReplicaCheck(Infinity)
+
+/** Like `replicasAgree`, but compares a large state less often, so that the cost of an applied command has a limit. */
+export const sampledReplicasAgree = createReplicaCheck(4_096)
+
+/** @param budget - how many characters of state the check may encode for each applied command, on average */
+function createReplicaCheck(budget: number): Check {
+  const monitor: Check['monitor'] = (run) => {
     const states = new Map<number, { readonly node: string; readonly state: string }>()
-    const looked = new Map<string, { readonly incarnation: number; readonly appliedIndex: number }>()
-    return (node): string | void => {
+    const looked = new Map<string, { incarnation: number; appliedIndex: number; skipped: number }>()
+    const compare = (node: NodeView<ReplicatedLog>, maySkip: boolean): string | void => {
       const { id, incarnation } = node
       const process = logOn(node)
       if (process === null) return
       const { appliedIndex, stateMachine, sessions } = process
       const before = looked.get(id)
-      if (before?.appliedIndex === appliedIndex && before.incarnation === incarnation) return
-      looked.set(id, { incarnation, appliedIndex })
+      const gap = before?.incarnation === incarnation ? Math.abs(appliedIndex - before.appliedIndex) : Infinity
+      if (gap <= (maySkip ? (before?.skipped ?? 0) : 0)) return
       const state = encodeSnapshot([stateMachine.snapshot(), sessions.snapshot()])
+      looked.set(id, { incarnation, appliedIndex, skipped: Math.floor(state.length / budget) })
       const other = states.get(appliedIndex)
       if (other === undefined) states.set(appliedIndex, { node: id, state })
       else if (!sameJsonText(other.state, state)) {
         return `${other.node} and ${id} have applied the log up to index ${appliedIndex}${formatFirstDifference(other.state, state)}, and are in states ${other.state} and ${state}`
       }
     }
-  }),
-)
+    return readingMonitor(run, {
+      changed: (node) => compare(node, true),
+      end() {
+        const sampled = run.nodes.filter(({ id }) => looked.get(id)?.skipped)
+        const message = sampled.map((node) => compare(node, false)).find(Boolean)
+        return message ? { verdict: 'fail', message } : PASS
+      },
+    })
+  }
+  return { name: 'replicas-agree', kind: 'guarantee', monitor }
+}
 
 /** The safety properties of every replicated log, for any protocol. @public */
 export const replicatedLogInvariants: readonly Check[] = [agreement, validity, replicasAgree]

@@ -34,13 +34,26 @@ export interface CatchesUpOptions {
  * @public
  */
 export function catchesUp({ within }: CatchesUpOptions): Check {
+  return createCatchUpCheck(within, false)
+}
+
+/**
+ * Creates `catchesUp`.
+ *
+ * @param followsLeader - whether servers need only what their leader knows to be chosen. Without a request, a new leader may commit nothing
+ */
+export function createCatchUpCheck(within: number, followsLeader: boolean): Check {
   return {
     name: 'replicas-catch-up',
     kind: 'guarantee',
     fairPhase: within,
     monitor: (run: RunView) => {
       let chosen = 0
-      const behind = (): string[] => membersOf(run).filter((id) => appliedBy(run, id) < chosen)
+      const behind = (): string[] => {
+        const leader = followsLeader ? (leaderOfCore(run)?.process as ReplicatedLog | undefined) : undefined
+        const needed = followsLeader ? Math.min(chosen, leader?.chosenIndex ?? 0) : chosen
+        return membersOf(run).filter((id) => appliedBy(run, id) < needed)
+      }
       const due = (): number => run.fairPhase!.from + within
       return {
         changed: ({ role, process }: NodeView<ReplicatedLog>) => {
@@ -207,7 +220,7 @@ export function retriesAnswered({ within, carriedOut = bySession }: RetriesAnswe
  * Returns the last command of a client that a server of a replicated log has applied. Servers by other authors may have
  * no sessions.
  */
-function bySession({ sessions }: Partial<ReplicatedLog>, client: string): number | undefined {
+export function bySession({ sessions }: Partial<ReplicatedLog>, client: string): number | undefined {
   // A snapshot copies all sessions, which is too slow for every request.
   if (sessions?.constructor === Sessions) return (sessions as Sessions).of(client)?.serial
   const { latest } = (sessions?.snapshot?.() ?? {}) as { latest?: [string, { serial: number }][] }

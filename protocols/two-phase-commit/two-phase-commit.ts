@@ -14,6 +14,7 @@ import { HeuristicCoordinator } from './xa/heuristic-coordinator.js'
 import { XaParticipant } from './xa/xa-participant.js'
 import { TwoPhaseParticipant } from './participant.js'
 import { allServers, readyFactory } from '../common/ready-factory.js'
+import { listImpliedChecks } from './implied-checks.js'
 
 /** The classes of two-phase commit. Subclasses can change a rule. @internal */
 export interface TwoPhaseClasses {
@@ -54,6 +55,7 @@ export const twoPhaseCommit = readyFactory(
     classes: ['coordinator', 'participant'],
     options: TWO_PHASE_OPTION_RULES,
     quorum: allServers,
+    implies: (parts, options) => listImpliedChecks(parts, resolveTwoPhaseSettings(options)),
   },
 )
 

@@ -12,6 +12,7 @@ export const SWITCHES_OF_1_X: readonly LegacySwitch[] = [
   'level-ignores-failed-flush',
   'effects-outlast-faults',
   'probes-always-put',
+  'only-listed-checks',
 ]
 
 /** For each model from 1 on, the behaviour that the next model has replaced. */

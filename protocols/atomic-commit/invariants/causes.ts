@@ -1,4 +1,5 @@
 import type { Check, MessageView, NodeView, RunView } from 'seedbed'
+import { findEndOfCalm } from '../../common/calm.js'
 import { bodyOf, branchesOn, type CommitView, readVote } from './facts.js'
 import { Unreadable } from 'seedbed/protocols/view'
 import type { Vote } from '../messages.js'
@@ -154,7 +155,7 @@ export const commitOnlyIfAllVotedYes: Check = guarantee(
 export const isCause = (kind: string, vote?: Vote): boolean =>
   kind === 'refused' || kind === 'abandoned' || (kind === 'voted' && vote === 'no')
 
-/** Checks AC3: if no participant has rejected and no fault had an effect, the transaction must commit. @internal */
+/** Checks AC3: if no participant has rejected and no fault has come before the decision, the transaction must commit. @internal */
 export const abortOnlyForCause: Check = guarantee(
   withDerivedNotes({
     name: 'abort-only-for-cause',
@@ -175,9 +176,9 @@ export const abortOnlyForCause: Check = guarantee(
         },
         end(end) {
           decisions.end!(end)
-          if (Object.values(end.faults).some(({ effective }) => effective > 0)) return { verdict: 'pass' }
+          const calmUntil = findEndOfCalm(end)
           for (const [transaction, step] of aborted)
-            if (!causes.has(transaction))
+            if (!causes.has(transaction) && (step?.at ?? run.now()) < calmUntil)
               return {
                 verdict: 'fail',
                 message: attributed(

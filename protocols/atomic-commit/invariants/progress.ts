@@ -5,6 +5,7 @@ import { withDerivedNotes, HeldFacts, past } from './decisions.js'
 import { guarantee } from '../../common/kinds.js'
 import type { Outcome } from '../messages.js'
 import { attributed } from '../../common/late-findings.js'
+import { findEndOfCalm } from '../../common/calm.js'
 
 const FINAL_STATUSES = new Set(['committed', 'aborted', 'read-only'])
 
@@ -168,7 +169,7 @@ interface Announcement {
 /**
  * Checks that a server sends its decision to every participant that waits for it, and to the client. Otherwise, the
  * receiver must ask, which hides the mistake, and keeps its locks until then. Responses to inquiries do not count. The
- * check evaluates runs in which no fault had an effect.
+ * check evaluates the time before the first fault.
  * @internal
  */
 export const toldUnasked: Check = {
@@ -184,6 +185,7 @@ export const toldUnasked: Check = {
     /** The nodes that have sent their request or vote, by server and transaction. */
     const heard = new Set<string>()
     let wrong: string | undefined
+    let foundAt = Infinity
     const keyOf = (id: string, transaction: string): string =>
       `${id} ${nodesById.get(id)!.incarnation} ${transaction}`
     return {
@@ -219,15 +221,15 @@ export const toldUnasked: Check = {
           run.now() - known.since < MAX_ANNOUNCEMENT_DELAY
         )
           return undefined
+        foundAt = Math.min(foundAt, run.now())
         wrong ??= attributed(
           run,
           `${to} has sent the outcome of transaction ${transaction} to ${[...known.to].join(', ')}, but not to ${from}, which had to ask`,
         )
         return undefined
       },
-      end({ faults }) {
-        const disturbed = Object.values(faults).some(({ effective }) => effective > 0)
-        return wrong === undefined || disturbed ? { verdict: 'pass' } : { verdict: 'fail', message: wrong }
+      end(end) {
+        return wrong === undefined || foundAt >= findEndOfCalm(end) ? { verdict: 'pass' } : { verdict: 'fail', message: wrong }
       },
     }
   },

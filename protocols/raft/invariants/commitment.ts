@@ -1,54 +1,116 @@
-import { isMember } from '../../common/nodes.js'
 import type { Check, NodeView, RunView } from 'seedbed'
 import { readingInvariant, reportedLast } from 'seedbed/protocols/view'
-import { type Committed, committedBeyond } from './figure-3.js'
-import { serverOn, serversOf } from './server-on.js'
-import { entryAt, lastIndexOf, PerNode, isSameEntry, formatEntry } from './raft-view.js'
+import { serverOn, serversOf, suggestField } from './server-on.js'
+import { entryAt, lastIndexOf, PerNode, isSameEntry, formatEntry, type Place, type RaftView, readFreshEntry } from './raft-view.js'
 import { ObservedLog } from './others-log.js'
 import { guarantee } from '../../common/kinds.js'
 
+type Voters = RaftView['configuration']
+
+/** A committed entry, with the configurations under which that may have happened. */
+interface Commit extends Place {
+  readonly configurations: readonly Voters[]
+}
+
+/** What the check knows about a server. */
+interface Replica {
+  readonly log: ObservedLog
+  /** The configuration after its last event. */
+  configuration?: Voters
+  /** Its number of sent messages after its last event. */
+  sent: number | undefined
+  /** Whether it has sent messages while it showed no state, as a member does during its start. It may have acknowledged any entry. */
+  isHidden: boolean
+}
+
+/** The commits of a run, and the logs that contain them. */
+class Commits {
+  private readonly commits: Commit[] = []
+  private readonly replicas: ReadonlyMap<string, Replica>
+  private readonly everyone: readonly string[]
+  private readonly ledTerms = new Set<number>()
+
+  constructor(run: RunView) {
+    this.everyone = serversOf(run).map(({ id }) => id)
+    this.replicas = new Map(this.everyone.map((id) => [id, { log: new ObservedLog(), sent: 0, isHidden: false }]))
+  }
+
+  update(node: NodeView): string | void {
+    const replica = this.replicas.get(node.id)
+    if (replica === undefined) return
+    const server = serverOn(node)
+    const { log, sent } = replica
+    replica.sent = node.sentMessages
+    replica.isHidden = server === null && (replica.isHidden || (node.up && replica.sent !== sent))
+    if (server === null) return log.leave()
+    const had = log.entries.length
+    const changed = log.update(server.log)
+    if (changed !== 0 && changed <= had) {
+      const found = this.findUnderReplicated(this.commits.slice(changed - 1, had))
+      if (found !== undefined) return found + suggestField(server, server.log.hasShifted ? 'snapshot' : 'configuration')
+    }
+    const fresh = this.listNewCommits(node.id, server)
+    replica.configuration = server.configuration
+    if (fresh.length === 0) return
+    this.commits.push(...fresh)
+    const found = this.findUnderReplicated(fresh)
+    return found && found + suggestField(server, 'configuration')
+  }
+
+  private listNewCommits(node: string, server: RaftView): readonly Commit[] {
+    const { role, commitIndex, log } = server
+    if (role === 'leader') this.ledTerms.add(server.currentTerm)
+    const last = Math.min(commitIndex, lastIndexOf(log))
+    if (last <= this.commits.length) return NO_COMMITS
+    // A server may change its voters in the event that commits the change. A follower does not know which voters its leader has counted.
+    const known = role === 'leader' ? [this.replicas.get(node)!] : [...this.replicas.values()]
+    const configurations = [server.configuration, ...known.flatMap((one) => one.configuration ?? [])]
+    const fresh: Commit[] = []
+    for (let index = this.commits.length + 1; index <= last; index++) {
+      const entry = readFreshEntry(log, index)
+      // Each server may commit its initial entries alone, before any election.
+      if (role !== 'leader' && entry !== undefined && !this.ledTerms.has(entry.term)) break
+      fresh.push({ node, index, entry, configurations })
+    }
+    return fresh
+  }
+
+  private findUnderReplicated(commits: readonly Commit[]): string | undefined {
+    for (const commit of commits) {
+      const found = this.findMinority(commit, commit.configurations[0])
+      if (found && commit.configurations.every((voters) => this.findMinority(commit, voters))) return found
+    }
+    return undefined
+  }
+
+  private findMinority({ index, entry }: Commit, configuration: Voters): string | undefined {
+    if (entry === undefined) return undefined
+    for (const voters of [configuration?.voters ?? this.everyone, configuration?.outgoing]) {
+      if (voters === undefined) continue
+      let holders = 0
+      for (const id of voters) {
+        const replica = this.replicas.get(id)
+        if (replica?.isHidden || replica?.log.has(index, entry)) holders++
+      }
+      if (2 * holders > voters.length) continue
+      return `${formatEntry(entry)} was committed at index ${index}, but is in the logs of only ${holders} of ${voters.length} servers`
+    }
+    return undefined
+  }
+}
+
+const NO_COMMITS: readonly Commit[] = []
+
 /**
- * Checks that every committed entry is in the logs or snapshots of a majority from the moment of its commitment on
+ * Checks that every committed entry is in the logs or snapshots of a majority, from the moment at which any server commits it
  * (§5.3, §5.4). In a joint configuration, a majority of both parts is needed (dissertation §4.3). A server that is down
  * counts with the log that it had acknowledged. If it restarts with a shorter log, the lost entries are counted again.
  * @public
  */
 export const committedOnQuorum = guarantee(
   readingInvariant('committed-on-quorum', (run: RunView) => {
-    const committed: Committed[] = []
-    const logs = new Map(serversOf(run).map(({ id }) => [id, new ObservedLog()]))
-    const everyone = [...logs.keys()]
-
-    const findUnderReplicated = (entries: readonly Committed[]): string | undefined => {
-      for (const { index, entry, configuration } of entries) {
-        if (entry === undefined) continue
-        for (const voters of [configuration?.voters ?? everyone, configuration?.outgoing]) {
-          if (voters === undefined) continue
-          let holders = 0
-          for (const id of voters) if (logs.get(id)!.has(index, entry)) holders++
-          if (2 * holders > voters.length) continue
-          return `${formatEntry(entry)} was committed at index ${index}, but is in the logs of only ${holders} of ${voters.length} servers`
-        }
-      }
-      return undefined
-    }
-
-    return (node: NodeView): string | void => {
-      if (!isMember(node)) return
-      const server = serverOn(node)
-      const log = logs.get(node.id)!
-      if (server === null) return log.leave()
-      const had = log.entries.length
-      const changed = log.update(server.log)
-      if (changed !== 0 && changed <= had) {
-        const found = findUnderReplicated(committed.slice(changed - 1, had))
-        if (found !== undefined) return found
-      }
-      const fresh = committedBeyond(committed.length, node.id, server)
-      if (fresh.length === 0) return
-      committed.push(...fresh)
-      return findUnderReplicated(fresh)
-    }
+    const commits = new Commits(run)
+    return (node) => commits.update(node)
   }),
 )
 
@@ -70,12 +132,12 @@ export const commitIndexWithinLog = guarantee(
       const { commitIndex, lastApplied } = server
       const lastIndex = lastIndexOf(server.log)
       if (commitIndex > lastIndex)
-        return `${node.id} has commitIndex ${commitIndex}, although its last log index is ${lastIndex}${server.log.placeholderHint ?? ''}`
+        return `${node.id} has commitIndex ${commitIndex}, although its last log index is ${lastIndex}${server.log.placeholderHint || suggestField(server, 'snapshot')}`
       if (lastApplied > commitIndex)
         return `${node.id} has applied index ${lastApplied}, although its commitIndex is only ${commitIndex}`
       if (before.incarnation !== node.incarnation) {
         if (lastIndex < before.written)
-          return `${node.id} had committed up to ${before.written}, and after a restart its log ends at ${lastIndex}`
+          return `${node.id} had committed up to ${before.written}, and after a restart its log ends at ${lastIndex}${suggestField(server, 'durableIndex')}`
         before.incarnation = node.incarnation
       } else {
         if (commitIndex < before.commitIndex)

@@ -1,6 +1,6 @@
 import { PASS } from 'seedbed/check'
 import { readingInvariant, readingMonitor } from 'seedbed/protocols/view'
-import { createLogInvariant, serverOn, serversOf } from './server-on.js'
+import { createLogInvariant, serverOn, serversOf, suggestField } from './server-on.js'
 import {
   readFreshEntry,
   entryAt,
@@ -89,7 +89,8 @@ export const electionSafety: Check = guarantee({
  */
 export const leaderAppendOnly = guarantee(
   createLogInvariant('leader-append-only', () => {
-    const led = new PerNode<{ term: number; length: number; last: LogEntry | undefined }>(() => ({
+    const led = new PerNode<{ incarnation: number; term: number; length: number; last: LogEntry | undefined }>(() => ({
+      incarnation: 0,
       term: -1,
       length: 0,
       last: undefined,
@@ -98,11 +99,13 @@ export const leaderAppendOnly = guarantee(
       const server = serverOn(node)
       if (server?.role !== 'leader') return
       const before = led.get(node.id)
+      // The only voter can lose a term that it has not saved, and lead it again.
+      if (before.incarnation !== node.incarnation) Object.assign(before, { incarnation: node.incarnation, term: -1 })
       const { log } = server
       const kept = before.length <= log.snapshotIndex || entryAt(log, before.length) === before.last
       if (before.term === server.currentTerm && !kept) {
         const where = isSameEntry(entryAt(log, before.length), before.last) ? 'below' : 'at'
-        return `${node.id}, leader of term ${before.term}, no longer has the entry it had ${where} index ${before.length}`
+        return `${node.id}, leader of term ${before.term}, no longer has the entry it had ${where} index ${before.length}${suggestSnapshot(server)}`
       }
       before.term = server.currentTerm
       before.length = lastIndexOf(log)
@@ -147,6 +150,12 @@ export function mismatch(one: Logged, other: Logged): string | undefined {
   )
 }
 
+const isSoleVoter = (id: string, { configuration }: RaftView): boolean =>
+  configuration?.voters.length === 1 && configuration.voters[0] === id
+
+const suggestSnapshot = (server: RaftView): string =>
+  server.log.hasShifted ? suggestField(server, 'snapshot') : ''
+
 /** An upper bound for terms, so that an index and a term fit into one number. */
 const MAX_TERMS = 2 ** 21
 
@@ -155,10 +164,17 @@ export const logMatching = guarantee(
   createLogInvariant('log-matching', () => {
     const logs = new PerNode(() => new ObservedLog())
     const entries = new Map<number, Logged>()
+    const starts = new PerNode(() => ({ incarnation: 0 }))
     return (node): string | void => {
       const server = serverOn(node)
       if (server === null) return
       const { log } = server
+      const start = starts.get(node.id)
+      // The only voter can lose a term that it has not saved, with its entries. `term-monotone` reports the loss of an announced term.
+      if (start.incarnation !== node.incarnation && isSoleVoter(node.id, server))
+        for (const [key, first] of entries)
+          if (first.node === node.id && first.entry.term > server.currentTerm) entries.delete(key)
+      start.incarnation = node.incarnation
       const changed = logs.get(node.id).update(log)
       if (changed === 0) return
       for (const logged of entriesIn(node.id, log, changed)) {
@@ -166,7 +182,7 @@ export const logMatching = guarantee(
         const first = entries.get(key) ?? logged
         entries.set(key, first)
         const found = mismatch(first, logged)
-        if (found !== undefined) return found
+        if (found !== undefined) return found + suggestSnapshot(server)
       }
     }
   }),
@@ -176,7 +192,6 @@ export const logMatching = guarantee(
 export interface Committed extends Place {
   /** The term of the leader at that time. */
   readonly term: number
-  readonly configuration: RaftView['configuration']
 }
 
 const NO_COMMITS: readonly Committed[] = []
@@ -187,12 +202,12 @@ const NO_COMMITS: readonly Committed[] = []
  * @internal
  */
 export function committedBeyond(known: number, node: string, server: RaftView): readonly Committed[] {
-  const { role, commitIndex, currentTerm: term, log, configuration } = server
+  const { role, commitIndex, currentTerm: term, log } = server
   const last = Math.min(commitIndex, lastIndexOf(log))
   if (role !== 'leader' || last <= known) return NO_COMMITS
   const committed: Committed[] = []
   for (let index = known + 1; index <= last; index++)
-    committed.push({ node, index, entry: readFreshEntry(log, index), term, configuration })
+    committed.push({ node, index, entry: readFreshEntry(log, index), term })
   return committed
 }
 
@@ -277,7 +292,7 @@ export const stateMachineSafety = guarantee(
         const index = ++own.lastApplied
         const entry = readFreshEntry(server.log, index)
         if (entry === undefined)
-          return `${node.id} applied index ${index}, beyond the end of its log${server.log.placeholderHint ?? ''}`
+          return `${node.id} applied index ${index}, beyond the end of its log${server.log.placeholderHint || suggestField(server, 'snapshot')}`
         const place = { node: node.id, index, entry }
         const found = appliedOther((applied[index - 1] ??= place), place)
         if (found !== undefined) return found

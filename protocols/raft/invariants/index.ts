@@ -7,8 +7,10 @@ import {
   logMatching,
   stateMachineSafety,
 } from './figure-3.js'
-import { termMonotone, termsObserved, votesInOwnTerm } from './leaders.js'
+import { termsObserved, votesInOwnTerm } from './leaders.js'
+import { termMonotone } from './terms.js'
 import { checkList } from '../../common/kinds.js'
+import { oneVotePerTerm } from './votes.js'
 
 /** The safety properties of Figure 3 and related rules of the paper. Each must hold after every event. @public */
 export const raftInvariants: readonly Check[] = checkList([
@@ -21,6 +23,7 @@ export const raftInvariants: readonly Check[] = checkList([
   commitIndexWithinLog,
   termMonotone,
   commitsOwnTerm,
+  oneVotePerTerm,
   termsObserved,
   votesInOwnTerm,
 ])

@@ -4,32 +4,7 @@ import { PerNode, type RaftView } from './raft-view.js'
 import type { Check, MessageView, NodeView, RunView } from 'seedbed'
 import type { RaftMessage } from '../messages.js'
 import type { ClientRequest } from 'seedbed/protocols/replicated-log'
-import { conformance, guarantee } from '../../common/kinds.js'
-
-/**
- * Checks that a server's current term never decreases, not even after a restart (§5.1: it is persistent). A crash can
- * interrupt the write of a new term, before the server has sent anything in it. Therefore a term must survive only if
- * the server has begun another event in it.
- * @internal
- */
-export const termMonotone = guarantee(
-  readingInvariant('term-monotone', () => {
-    const terms = new PerNode(() => ({ incarnation: 0, written: 0, latest: 0 }))
-    return (node): string | void => {
-      const server = serverOn(node)
-      if (server === null) return
-      const seen = terms.get(node.id)
-      const restarted = seen.incarnation !== node.incarnation
-      const least = restarted ? seen.written : seen.latest
-      if (server.currentTerm < least) {
-        return `${node.id} is in term ${server.currentTerm}${restarted ? ' after a restart' : ''}, although it had already reached term ${least}`
-      }
-      seen.incarnation = node.incarnation
-      seen.written = restarted ? server.currentTerm : seen.latest
-      seen.latest = server.currentTerm
-    }
-  }),
-)
+import { conformance } from '../../common/kinds.js'
 
 /**
  * Checks that a server adopts a later term when it receives AppendEntries or a response to it (§5.1). Otherwise, a
@@ -133,14 +108,25 @@ export const leaderHearsMajority = ({ within }: { readonly within: number }): Ch
         const heard = new Map<string, number>()
         /** For each leader, its term and the time since which it leads, by its own clock. */
         const leading = new Map<string, { readonly term: string; readonly since: number }>()
+        const clocks = new PerNode(() => ({ last: 0, paused: 0 }))
+        /** Returns a server's time without its pauses, in which it cannot step down. */
+        const readClock = (node: NodeView): number => {
+          const clock = clocks.get(node.id)
+          const now = node.monotonic!()
+          if (now - clock.last > within / 3 || node.isHeldUp) clock.paused += now - clock.last
+          clock.last = now
+          return now - clock.paused
+        }
         return {
           received({ from, to }: MessageView) {
-            if (servers.has(from)) heard.set(`${to} ${from}`, servers.get(to)?.monotonic!() ?? 0)
+            const node = servers.get(to)
+            if (node !== undefined && leading.has(to) && servers.has(from))
+              heard.set(`${to} ${from}`, readClock(node))
           },
           changed(node: NodeView) {
             const server = serverOn(node)
             if (server?.role !== 'leader') return void leading.delete(node.id)
-            const now = node.monotonic!()
+            const now = readClock(node)
             const term = `${node.incarnation} ${server.currentTerm}`
             if (leading.get(node.id)?.term !== term) leading.set(node.id, { term, since: now })
             const { since } = leading.get(node.id)!

@@ -101,6 +101,8 @@ export interface HandsOverOptions {
    * leader stayed.
    */
   readonly settled: number
+  /** Whether to skip the transfers after the first fault. Default: false, for a scenario whose only faults are crashes. */
+  readonly isCalmOnly?: boolean
 }
 
 interface Transfer {
@@ -114,7 +116,7 @@ interface Transfer {
  * not notice failed transfers, because other elections follow.
  * @internal
  */
-export function handsOver({ within, settled }: HandsOverOptions): Check {
+export function handsOver({ within, settled, isCalmOnly }: HandsOverOptions): Check {
   return {
     name: 'hands-over',
     kind: 'guarantee',
@@ -139,7 +141,7 @@ export function handsOver({ within, settled }: HandsOverOptions): Check {
         if (before === undefined) return
         const elected = elections.filter(({ at }) => at > invoked && at <= until).map(({ leader }) => leader)
         const { to } = input
-        const up = disturbances.findLast(({ id, at }) => id === to && at <= invoked)!.up
+        const up = disturbances.findLast(({ id, at }) => id === to && at <= invoked)?.up ?? false
         const due = up && to !== before.leader ? [to] : []
         const what = `the transfer from ${before.leader} to ${to} at ${invoked} ms`
         if (elected.join() !== due.join())
@@ -164,13 +166,15 @@ export function handsOver({ within, settled }: HandsOverOptions): Check {
           last.up = node.up
           last.incarnation = node.incarnation
         },
-        end: ({ history }): CheckResult => {
+        end: ({ history, calmUntil = 0 }): CheckResult => {
           const transfers = history.filter(isTransfer)
           for (const [i, transfer] of transfers.entries()) {
-            const [before, after] = [transfers[i - 1], transfers[i + 1]] as (Operation | undefined)[]
+            if (isCalmOnly && transfer.invoked + within >= calmUntil) break
+            const after = transfers.at(i + 1)
             // Skip transfers that are close together: a leader may still work on one after a retry has returned its
             // result.
-            if ((before?.completed ?? -settled) > transfer.invoked - settled) continue
+            const isRecent = ({ completed = Infinity }: Operation): boolean => completed > transfer.invoked - settled
+            if (transfers.slice(0, i).some(isRecent)) continue
             if ((after?.invoked ?? Infinity) <= transfer.invoked + within) continue
             const message = checkTransfer(transfer)
             if (message !== undefined) return { verdict: 'fail', message }

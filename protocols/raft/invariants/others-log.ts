@@ -46,6 +46,7 @@ export class UserLogCopy implements LogView {
   snapshotTerm = 0
   /** Whether entries have been replaced or removed. */
   truncated = false
+  hasShifted = false
   /** The node's event count when the copy was last updated. */
   private event = -1
   private rotation = 0
@@ -97,6 +98,7 @@ export class UserLogCopy implements LogView {
     }
     entries.length = kept.length - first
     if (same < had) this.truncated = true
+    if (same === 0 && had > 0) this.hasShifted = true
   }
 
   confirm(index: number): void {

@@ -17,6 +17,8 @@ export interface RaftView {
   readonly log: LogView
   /** The last index that would survive a crash. */
   readonly durableIndex: number
+  /** The term that would survive a crash; undefined if the server does not show it. */
+  readonly durableTerm?: number | undefined
   /** The voters that this server knows; undefined if all servers always vote. */
   readonly configuration?:
     | { readonly voters: readonly string[]; readonly outgoing?: readonly string[] }
@@ -32,6 +34,8 @@ export interface LogView {
   readonly keepsEntries?: boolean
   /** A hint for violation messages, if a real entry may have been mistaken for a placeholder. @internal */
   readonly placeholderHint?: string
+  /** Whether the first entry has changed, as when a snapshot replaces entries and the view does not show that. @internal */
+  readonly hasShifted?: boolean
   /** Updates a log that is a copy. Undefined for a server's own log. */
   refresh?(): void
   /** Updates a log that is a copy, if its entry at this index is out of date. */

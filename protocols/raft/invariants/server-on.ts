@@ -54,6 +54,7 @@ const fieldReader = new ProcessReader('asRaft', {
     accepts: (value) => isCount(value) || value === Infinity,
     optional: true,
   },
+  durableTerm: { what: 'a whole number', accepts: isCount, optional: true },
   configuration: { what: '{ voters }, a list of node ids', accepts: isConfiguration, optional: true },
   leaderId: {
     what: 'the id of a node, or null',
@@ -153,6 +154,10 @@ class UserServerView implements RaftView {
     return (this.read('durableIndex') as number | undefined) ?? Infinity
   }
 
+  get durableTerm(): number | undefined {
+    return this.read('durableTerm') as number | undefined
+  }
+
   get configuration(): RaftView['configuration'] {
     return this.read('configuration') as RaftView['configuration']
   }
@@ -168,6 +173,34 @@ class UserServerView implements RaftView {
   private read(field: Parameters<typeof fieldReader.read>[2]): unknown {
     return fieldReader.read(this.node, this.node.process as object, field)
   }
+}
+
+export const isUserServer = (server: RaftView): boolean => server instanceof UserServerView
+
+/** For each optional part of the view: how to tell that it is missing, and which correct servers need it. */
+const OPTIONAL_PARTS = {
+  durableTerm: {
+    isMissing: (server: RaftView) => server.durableTerm === undefined,
+    advice: 'If the server changes its term in memory before it saves it, add durableTerm',
+  },
+  durableIndex: {
+    isMissing: (server: RaftView) => server.durableIndex === Infinity,
+    advice: 'If the server shows entries before it has saved them, add durableIndex',
+  },
+  configuration: {
+    isMissing: (server: RaftView) => server.configuration === undefined,
+    advice: 'If not all servers vote, add configuration: { voters }',
+  },
+  snapshot: {
+    isMissing: (server: RaftView) => server.log.snapshotIndex === 0,
+    advice: 'If snapshots replace entries, add log: { entries, snapshotIndex, snapshotTerm }',
+  },
+}
+
+/** Returns a further sentence for a violation, if a missing part of a user's view could explain it. */
+export function suggestField(server: RaftView, part: keyof typeof OPTIONAL_PARTS): string {
+  const { isMissing, advice } = OPTIONAL_PARTS[part]
+  return isUserServer(server) && isMissing(server) ? `. ${advice} to its view` : ''
 }
 
 const userServerViews = new WeakMap<NodeView, UserServerView>()

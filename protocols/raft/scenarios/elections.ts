@@ -5,7 +5,6 @@ import { handsOver } from '../invariants/membership.js'
 import { hasty, streaming } from '../options.js'
 import { leaderHearsMajority, requestsTakenUp, steadyLeader, votersWait } from '../invariants/leaders.js'
 import { raftSometimes, streamingSometimes } from '../sometimes.js'
-import { oneVotePerTerm } from '../invariants/votes.js'
 import { everyKindAnswered, leaderStays, retriesAnswered } from '../../replicated-log/progress.js'
 import { withoutOperator } from '../../common/workloads.js'
 import { ownScenario } from '../../common/own-scenario.js'
@@ -30,7 +29,6 @@ export const raftElections = ownScenario({
       ...byOptionsOfServers({ electionTimeout: hasty.electionTimeout }, ({ electionTimeout: [timeout] }) => [
         votersWait({ timeout }),
       ]),
-      oneVotePerTerm,
       requestsTakenUp,
       linearizable(kvModel()),
       recovers({ within: seconds(30) }),

@@ -3,7 +3,6 @@ import { kv as kvModel, sometimesFault } from 'seedbed/check'
 import { PlainRaft, raftInvariants } from '../index.js'
 import { raftSometimes } from '../sometimes.js'
 import { requestsTakenUp, votersWait } from '../invariants/leaders.js'
-import { oneVotePerTerm } from '../invariants/votes.js'
 import { everyKindAnswered, retriesAnswered } from '../../replicated-log/progress.js'
 import { ownScenario } from '../../common/own-scenario.js'
 import { byOptionsOfServers } from '../../common/options-of-servers.js'
@@ -26,7 +25,6 @@ export const raftPlain = ownScenario({
       ...byOptionsOfServers({ electionTimeout: [150] }, ({ electionTimeout: [timeout] }) => [
         votersWait({ timeout }),
       ]),
-      oneVotePerTerm,
       requestsTakenUp,
       linearizable(kvModel()),
       recovers({ within: seconds(15) }),

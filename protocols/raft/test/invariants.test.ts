@@ -10,7 +10,8 @@ import {
   type LogEntry,
 } from 'seedbed/protocols/raft'
 import { commitIndexWithinLog } from '../invariants/commitment.js'
-import { steadyLeader, termMonotone, votersWait } from '../invariants/leaders.js'
+import { steadyLeader, votersWait } from '../invariants/leaders.js'
+import { termMonotone } from '../invariants/terms.js'
 import type { RaftView } from '../invariants/raft-view.js'
 import { describe, expect, it } from 'vitest'
 

@@ -113,6 +113,8 @@ export interface RunEnd {
   readonly recovery?: Recovery
   /** The number of injections of each fault, and how many of them had an effect. */
   readonly faults: Readonly<Record<string, { readonly injected: number; readonly effective: number }>>
+  /** The time until which nothing has disturbed the run: no fault, no added delay and no scripted test, ms. Default: 0. @internal */
+  readonly calmUntil?: number
 }
 
 /** The recovery phase, which tests liveness: faults have ended, a quorum of servers is healthy, and each client sends a request. @public */
@@ -317,6 +319,8 @@ export interface Check {
    * @internal
    */
   readonly writtenFor?: readonly unknown[]
+  /** Whether the ready servers have added this check to the scenario. @internal */
+  readonly isImplied?: boolean
   /** Requests a recovery phase of this duration after the faults, ms. A monitor with `waits` may end it earlier; see `recovers`. */
   readonly fairPhase?: number
   /**

@@ -17,6 +17,8 @@ export const LEGACY_SWITCHES = [
   'effects-outlast-faults',
   // `kvWorkload` tests recovery with `put`, even if the mix excludes `put`.
   'probes-always-put',
+  // A ready protocol adds no checks, and a check for runs without faults skips a run whose faults come later.
+  'only-listed-checks',
   // A rename can survive without its file's content, even if the scenario excludes `partial-write`.
   'unprotected-renames',
   // All files share one order of writes, a torn write keeps its first half, and a full disk also rejects truncation.

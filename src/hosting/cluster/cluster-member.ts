@@ -28,6 +28,11 @@ export interface ClusterMember {
   readonly onMembershipChange: (
     handler: (change: { readonly type: 'join' | 'leave'; readonly id: string }) => unknown,
   ) => void
+  /**
+   * Shows the member's instance to the checks and to `view` at once. Call it if the start function then waits for other members, as in
+   * `await node.connect()`. Clients call the member only after that function has returned.
+   */
+  readonly expose: (instance: object) => void
 
   /**
    * Loads a file or package and its imports. Each start of a member gets a fresh copy: `await loadModule(() => import('./raft.js'))`.

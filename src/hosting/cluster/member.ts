@@ -1,4 +1,4 @@
-import { formatValue, findThrowLocation, appendLocation } from '../../engine/input/index.js'
+import { formatValue, findThrowLocation, appendLocation, invalidArgument } from '../../engine/input/index.js'
 import { isNativePromise } from '../../engine/input/any-realm.js'
 import { DiskError, type HostEnv, type NodeId, type Process } from '../../engine/kernel/index.js'
 import { injectedDiskErrors, LATE_DISK_ERROR_RESTART_MS } from '../../engine/kernel/disk.js'
@@ -42,6 +42,8 @@ export class Member extends Program implements MemberContext {
   readonly #run: ClusterRun
   readonly #transport: MemberTransport | undefined
   #state: MemberStateForChecks | undefined
+  /** The object that the start function has passed to `expose`. */
+  #exposed: object | undefined
   #hasServed = false
   #isLaunched = false
   #hasStarted = false
@@ -72,7 +74,12 @@ export class Member extends Program implements MemberContext {
   }
 
   get isStarting(): boolean {
-    return this.language === 'Node' && this.view === undefined
+    return this.language === 'Node' && (this.exports === undefined || this.view === undefined)
+  }
+
+  /** The object from which checks read the member's state. */
+  get #instance(): unknown {
+    return this.exports ?? this.#exposed
   }
 
   get startProblem(): string | undefined {
@@ -88,13 +95,13 @@ export class Member extends Program implements MemberContext {
   get shownState(): MemberStateForChecks | undefined {
     const { view, start } = this.#role
     return view === undefined && start !== undefined
-      ? (this.exports as MemberStateForChecks | undefined)
+      ? (this.#instance as MemberStateForChecks | undefined)
       : this.#state
   }
 
   /** The state that checks see: the result of the user's `view` callback, or else the object that the member returned or exported. */
   get view(): unknown {
-    return this.#role.view === undefined ? this.exports : this.#state
+    return this.#role.view === undefined ? this.#instance : this.#state
   }
 
   get sendsValues(): boolean {
@@ -212,7 +219,7 @@ export class Member extends Program implements MemberContext {
     // No member code ran in this event, as when a response arrives after its timeout.
     if (!this.#isActing) return
     const { view, names, start } = this.#role
-    if (view !== undefined && this.exports !== undefined) this.#look(view)
+    if (view !== undefined && this.#instance !== undefined) this.#look(view)
     if (!this.#hasStarted && !this.isStarting) {
       this.#hasStarted = true
       this.#run.members.set(this.node, { names, instance: this.exports })
@@ -290,6 +297,10 @@ export class Member extends Program implements MemberContext {
         assertHandler('onMembershipChange', handler, '({ type, id }) => server.reconfigure(type, id)')
         this.#onMembershipChange = handler
       },
+      expose: (instance) => {
+        if (Object(instance) !== instance) throw invalidArgument('expose', 'the argument', 'an object', instance)
+        this.#exposed = instance
+      },
       loadModule,
       ...this.#transport!.functions(),
       ...new MemberStorage(this).functions(),
@@ -314,7 +325,7 @@ export class Member extends Program implements MemberContext {
     let isWithheld = false
     this.#isViewed = true
     try {
-      const state = read(this.exports)
+      const state = read(this.#instance)
       if (typeof state === 'object' && state !== null && !('then' in state) && !Array.isArray(state)) {
         this.#state = state as MemberStateForChecks
         return
@@ -337,7 +348,7 @@ export class Member extends Program implements MemberContext {
   async #carryOut({ method, input, needsLeader }: MemberCall, from: NodeId): Promise<MemberCallOutcome> {
     const exports = Object(this.exports) as MemberStateForChecks
     const state = this.shownState
-    if (this.view === undefined) return { refused: 'is not ready' }
+    if (this.view === undefined || this.exports === undefined) return { refused: 'is not ready' }
     if (typeof exports[method] !== 'function') return this.#lacksFunction(method)
     this.#run.has(`function ${method}`)
     this.#hasServed = true

@@ -78,8 +78,9 @@ export class CurrentNodeView implements NodeView {
 
   get process(): unknown {
     const { process } = this.#node
-    // A cluster member that is still starting has no state to inspect yet, so checks get null, as for a node that is down.
-    return this.#isOfCluster && (process as HostedProcess | null)?.isStarting ? null : process
+    // A cluster member that is still starting may have no state to inspect yet. Checks then get null, as for a node that is down.
+    const member = this.#isOfCluster ? (process as HostedProcess | null) : null
+    return member?.isStarting && member.view === undefined ? null : process
   }
 
   get incarnation(): number {

@@ -28,6 +28,7 @@ import { toStoryRelativeTimes } from './story/plan-times.js'
 import { type ScenarioInstance, instantiateScenario, renewInstance } from './scenario-instance.js'
 import { chooseGlobalsUse, hasChangedSharedGlobals } from './shared-globals.js'
 import { combineOutcomes, getLoadOptions, type PlannedRun, runUnderLoad } from './under-load.js'
+import { removeImpliedChecks } from '../scenario/implied-checks.js'
 
 /** The options of one simulation, plus those for the reruns that detect nondeterminism or confirm a failure. */
 export interface SimulateOptions extends SimulationOptions {
@@ -153,7 +154,8 @@ async function runAndDiagnose(
   let watch = chooseGuardMode(subject, options)
   const placesOfCalls = options.placesOfCalls ?? (onStep !== undefined || hosting.isCostly)
   const create = (of: ScenarioInstance, changes?: SimulationOptions): Simulation => {
-    const adapted = withPlanDuration(addExtraClients(adapt(of.parts), plan.crowd), plan)
+    const own = plan.legacy?.includes('only-listed-checks') ? removeImpliedChecks(of.parts) : of.parts
+    const adapted = withPlanDuration(addExtraClients(adapt(own), plan.crowd), plan)
     const all = Object.assign({}, options, { beginning, placesOfCalls }, changes)
     return new Simulation(adapted, plan, seed, watch, all)
   }

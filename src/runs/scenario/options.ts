@@ -109,6 +109,8 @@ export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name ex
    * @internal
    */
   readonly ownFiles?: RegExp
+  /** Set by a shipped scenario, which gets no implied checks. @internal */
+  readonly listsAllChecks?: true
   /** Set if a variant has replaced the servers. @internal */
   readonly hasOtherServers?: true
   /**
@@ -124,7 +126,8 @@ export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name ex
   readonly sometimes?: readonly Sometimes[]
   /**
    * Whether to add the default checks. If the scenario has clients and no check of its own that waits for recovery, it must recover within
-   * 30 s (`recovers`). In a campaign, some fault must take effect, as must each kind in `customFaults`, and some client must get a response. Default: true.
+   * 30 s (`recovers`). In a campaign, some fault must take effect, as must each kind in `customFaults`, and some client must get a response.
+   * A ready protocol adds the guarantees of its options. Default: true.
    */
   readonly defaultChecks?: boolean
   readonly limits?: Partial<Limits>

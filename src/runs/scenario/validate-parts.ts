@@ -33,6 +33,7 @@ const SCENARIO_KEYS: Record<keyof ScenarioOptions, true> = {
   conformance: true,
   skippedRules: true,
   ownFiles: true,
+  listsAllChecks: true,
   hasOtherServers: true,
   grader: true,
   origin: true,

@@ -13,6 +13,7 @@ import type { ClientProtocol, ParameterOverrides, NameOf, NodesOf, ProcessOf } f
 import { validateScenarioOptions } from './validate-parts.js'
 import type { Workload } from './workload.js'
 import { DefinitionSite } from '../../checks/check/definition-site.js'
+import { addImpliedChecks } from './implied-checks.js'
 
 /** The scenario options that `variant()` replaces. @public */
 export interface Replacement {
@@ -115,7 +116,7 @@ export function variant(scenario: Scenario, replacement: Replacement): Scenario 
     validateScenarioOptions(parts, 'variant', { name: true, summary: true })
     const listed = sometimes && { sometimes: sometimes.map(makeGoalRequired) }
     const whole = addDefaultChecks(
-      selectConformanceRules(normalizeFaultOptions({ ...parts, ...listed }), 'variant.conformance'),
+      selectConformanceRules(addImpliedChecks(normalizeFaultOptions({ ...parts, ...listed })), 'variant.conformance'),
     )
     return { ...whole, sometimes: resolveCoverageGoals(own, whole, replacement) }
   }

@@ -5,13 +5,13 @@ import { seedRunner } from 'seedbed/search'
 import { seedPlanner } from '../../../runs/search/internal.js'
 import { InputError } from '../../../engine/input/index.js'
 import { waitForMacrotask } from '../../../engine/kernel/macrotask.js'
-import { getHosting } from '../../../runs/run/hosting.js'
 import { preventsCampaignPass } from '../../../runs/run/run-result.js'
 import { getRunReasons } from '../../../runs/search/verdict.js'
 import { cannotRun } from '../../files/bad-input.js'
 import { loaded, type Subject } from '../../load/subject.js'
 import { MutationSwitchboard, type UnreachedLines } from './switchboard.js'
 import type { MutationSwitch } from './switches.js'
+import { canInstrument } from './supported.js'
 
 export interface MutationTestTask extends Subject {
   readonly files?: readonly string[] | undefined
@@ -51,10 +51,10 @@ async function loadInstrumented({ files, ...subject }: MutationTestTask) {
   const board = new MutationSwitchboard(files)
   const { scenario, ...options } = await loaded(subject)
   const parts = scenario.options(options.parameters)
-  if (getHosting(parts).isIsolated)
+  if (!canInstrument(parts))
     throw new InputError(
       '',
-      `"${scenario.name}" has programs; expected processes that use Env, or a cluster that a function starts: cluster(() => new Server())`,
+      `"${scenario.name}" has programs; expected processes that use Env, or a cluster()`,
     )
   return { board, scenario, options, parts }
 }

@@ -1,0 +1,7 @@
+import { getClusterMetadata } from '../../../engine/kernel/member-state.js'
+import { getHosting } from '../../../runs/run/hosting.js'
+import type { ScenarioOptions } from '../../../runs/scenario/index.js'
+
+/** Returns whether `--plant` and `--lines` apply to a scenario: it has processes or a cluster, whatever runs beside that. */
+export const canInstrument = (parts: ScenarioOptions): boolean =>
+  !getHosting(parts).isIsolated || getClusterMetadata(parts.servers.process) !== undefined
