@@ -16,6 +16,8 @@ export interface LogClientOptions {
   readonly timeout?: number
 }
 
+const SERVER_CHOICE = Symbol.for('seedbed.servers')
+
 export const DEFAULT_CLIENT_OPTIONS: Required<LogClientOptions> = { retry: [400, 500], timeout: 4_000 }
 
 /**
@@ -42,6 +44,11 @@ export class LogClient implements ClientProcess<ClientAnswer, Json> {
     this.options = { ...DEFAULT_CLIENT_OPTIONS, ...options }
     this.servers = env.nodes('server')
     this.target = env.random('server').pick(this.servers)
+  }
+
+  /** Lets an operation of a plan or a story name the server that is asked first. @internal */
+  get [SERVER_CHOICE](): object {
+    return { names: [], anyOf: this.servers, turnTo: (server: NodeId) => void (this.target = server) }
   }
 
   invoke(input: Json, id: number): void {

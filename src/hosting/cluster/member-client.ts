@@ -97,8 +97,7 @@ export function memberClient(options: MemberClientOptions = {}): ProcessFactory 
     // Returns only the handlers, because reports would print the client's internal fields.
     return {
       [WITHOUT_STATE]: true,
-      // Without names, only a story or a written plan chooses the member.
-      [SERVER_CHOICE_KEY]: { names: [], turnTo: client.turnTo.bind(client) },
+      [SERVER_CHOICE_KEY]: client,
       invoke: client.invoke.bind(client),
       receive: client.receive.bind(client),
       timeout: client.timeout.bind(client),
@@ -137,6 +136,8 @@ interface PendingMemberRequest {
 }
 
 class MemberClient implements ClientProcess {
+  /** Without names, only a story, a written plan or a takeover chooses the member. */
+  readonly names: readonly NodeId[] = []
   private members: readonly NodeId[] = []
   private next = 0
   /** The member that gets the next request first. */
@@ -149,6 +150,10 @@ class MemberClient implements ClientProcess {
       readonly at: MemberClientOptions['at']
     },
   ) {}
+
+  get anyOf(): readonly NodeId[] {
+    return this.members
+  }
 
   turnTo(member: NodeId): void {
     this.chosen = member

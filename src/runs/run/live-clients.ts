@@ -1,12 +1,15 @@
 /** Decides during a run when clients send their requests. The chosen times are saved in the result's plan, so that it replays the same run. */
 import type { FaultTrigger } from '../../engine/faults/live/fault-triggers.js'
-import { type RunContext, drawSubset } from '../../engine/faults/live/run-context.js'
+import type { Adversary } from '../../engine/faults/live/adversary.js'
+import { getClusterMetadata } from '../../engine/kernel/member-state.js'
+import { drawSubset } from '../../engine/faults/live/run-context.js'
 import type { Micros, NodeId, RandomStream } from '../../engine/kernel/index.js'
 import { toMicros, toMillis } from '../../engine/kernel/time.js'
 import type { World } from '../../engine/kernel/world.js'
 import type { ClientDriver } from './client-driver.js'
 import type { PlannedOperation } from './pending-operations.js'
 import { getRequestSignature, type RequestPoolOptions, collectPrimitives } from './trial-profile.js'
+import { type DirectedClients, type Response, Takeovers } from './takeovers.js'
 
 type RequestPreference = 'read' | 'write' | 'any'
 
@@ -58,6 +61,8 @@ export class LiveClients {
   private readonly random: RandomStream
   /** The clients whose write is in progress and will be followed by reads, each with the server that it writes to. */
   private readonly writers = new Map<LiveClient, NodeId | undefined>()
+  /** The clients whose response `Takeovers` awaits. */
+  private readonly awaited = new Map<LiveClient, ((response: Response) => void) | undefined>()
   /** The values of the last write, such as its key. Reads with the same values are preferred. */
   private focus: readonly unknown[] = []
   /** The end of the cooldown during which another leader change, or another restart, triggers no new client requests. */
@@ -73,7 +78,7 @@ export class LiveClients {
     operations: readonly PlannedOperation[],
     private readonly world: World,
     drivers: ReadonlyMap<NodeId, ClientDriver>,
-    private readonly context: RunContext,
+    private readonly context: Adversary,
     /** The time during which clients send requests, ms. */
     private readonly duration: number,
   ) {
@@ -97,6 +102,7 @@ export class LiveClients {
     const { random, supply } = this
     this.origin = origin
     for (const client of this.clients.values()) client.driver.whenIdle(() => this.ended(client))
+    if (supply.hasTakeovers) return this.at(supply.from, () => this.startTakeovers())
     const afterStart = random.chance(0.5)
     this.context.onMoment((moment) => {
       const counts = isLeaderChange(moment) || (afterStart && moment.cause === 'start')
@@ -124,6 +130,32 @@ export class LiveClients {
     if (ms < this.duration) this.world.schedule(Math.max(this.world.now, this.origin + toMicros(ms)), act)
   }
 
+  private startTakeovers(): void {
+    const { world, context } = this
+    const members = getClusterMetadata(world.nodes[0].factory)?.members
+    const clients = [...this.clients.values()]
+    const directed: DirectedClients = {
+      listServers: () => [...new Set(clients.flatMap(({ driver }) => driver.servers))],
+      countIdle: () => clients.filter(({ driver }) => driver.isIdle).length,
+      after: (ms, act) => this.at(this.now + ms, act),
+      ask: (kind, server, ended, avoided) => {
+        // A client that chooses for itself usually stays with its last server.
+        const rank = (one: LiveClient): number =>
+          Number(this.findContact(one) === avoided) - Number(this.findContact(one) === server)
+        const sorted = this.random.shuffle(clients).sort((a, b) => rank(a) - rank(b))
+        const client = sorted.find((one) => this.send(one, kind, server))
+        if (client !== undefined) this.awaited.set(client, ended)
+        return client !== undefined
+      },
+    }
+    const candidates = context.scope.servers.filter((id) => members?.includes(id) ?? true)
+    new Takeovers(context, directed, this.supply, candidates).step()
+  }
+
+  private findContact({ id }: LiveClient): NodeId | undefined {
+    return this.world.nodeIds[this.world.nodeNamed(id).contacted]
+  }
+
   private changeHabit(habits: typeof CLIENT_MODES): void {
     this.habit = this.random.pick(habits)
     this.at(this.now + this.supply.timeout * this.random.between(1, 4), () => this.changeHabit(habits))
@@ -149,17 +181,18 @@ export class LiveClients {
   }
 
   private probe(server: NodeId | undefined): void {
-    const { world } = this
     this.lastProbe = this.now
     const idle = this.random.shuffle([...this.clients.values()].filter(({ driver }) => driver.isIdle))
     // Prefer a client that last contacted this server, because a user-defined client cannot be told which server to use.
-    const asksThere = ({ id }: LiveClient): boolean => world.nodeIds[world.nodeNamed(id).contacted] === server
+    const asksThere = (one: LiveClient): boolean => this.findContact(one) === server
     const writer = [...idle.filter(asksThere), ...idle].find((one) => this.send(one, 'write', server))
     if (writer === undefined) this.readAll(server)
     else this.writers.set(writer, server)
   }
 
   private ended(client: LiveClient): void {
+    const ended = this.awaited.get(client)
+    if (this.awaited.delete(client)) ended?.({ isOk: client.driver.outcome === 'ok', server: this.findContact(client) })
     const server = this.writers.get(client)
     if (this.writers.delete(client)) this.readAll(server)
   }
@@ -182,7 +215,9 @@ export class LiveClients {
     if (chosen === undefined) return false
     const { input, reads, values } = chosen
     if (!reads) this.focus = values
-    const aim = server !== undefined && client.driver.canAsk(server) && { server }
+    const { driver } = client
+    const canAsk = (id: NodeId): boolean => (this.supply.hasTakeovers ? driver.servers.includes(id) : driver.canAsk(id))
+    const aim = server !== undefined && canAsk(server) && { server }
     const operation = { id: ++this.lastId, client: client.id, at, input, ...aim }
     this.left--
     this.operations.push(operation)

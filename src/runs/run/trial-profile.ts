@@ -33,6 +33,8 @@ export interface RequestPoolOptions extends WorkloadProfile {
    * Whether clients send only probes (a write followed by reads from other servers), and no background requests. Default: the seed decides.
    */
   readonly onlyProbes?: boolean
+  /** Whether the clients follow `Takeovers` instead. */
+  readonly hasTakeovers?: boolean
 }
 
 /** The measurements of a profiling run: the links in use, timer durations and the properties of requests. @internal */

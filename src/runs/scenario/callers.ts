@@ -167,6 +167,8 @@ export const SERVER_CHOICE_KEY = Symbol.for('seedbed.servers')
 export class ServerChoice {
   /** A target that overrides the round-robin order: the leader that a rejecting server pointed to, or a server that a scripted test chose. */
   private named: NodeId | undefined
+  /** For a client that has no `names` because it finds a leader by itself: the servers that it may ask first. */
+  declare readonly anyOf?: readonly NodeId[]
 
   constructor(
     readonly names: readonly NodeId[],

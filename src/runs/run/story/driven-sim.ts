@@ -349,7 +349,7 @@ export class DrivenSim implements Sim {
     if (server !== undefined && !drivers.get(client)!.choosesServers)
       throw new InputError(
         `sim.${method}.server`,
-        `${client} chooses its servers itself. Only clients of callers(names, …) and memberClient can be sent to one`,
+        `${client} chooses its servers itself. Only clients of callers(names, …), memberClient and logClient can be sent to one`,
       )
     // Reject an input that is not plain data now, while the call's source location is known.
     seal(input)

@@ -29,7 +29,7 @@ export const stuckDisksStrategy: Strategy = {
   },
 }
 
-const allows = (parts: ScenarioOptions, kind: FaultKind): boolean =>
+export const allows = (parts: ScenarioOptions, kind: FaultKind): boolean =>
   (parts.faultModel ?? defaultFaultModel).survives.includes(kind) &&
   getDeferrableNemeses(parts).some(({ options }) => getAllowedKinds(options)?.has(kind) !== false)
 

@@ -10,6 +10,7 @@ import { probingStrategy } from './probing.js'
 import { roundsStrategy } from './rounds.js'
 import { pct, pos, random, swarm } from './scheduled.js'
 import type { Strategy } from './strategy.js'
+import { takeoversStrategy } from './takeovers.js'
 
 /** Injects one typical production outage per seed. It applies only to real programs; other scenarios get the plans of `swarm`. */
 const incidentsStrategy: Strategy = {
@@ -32,6 +33,7 @@ export const strategies: readonly Strategy[] = [
   outagesStrategy,
   roundsStrategy,
   probingStrategy,
+  takeoversStrategy,
   blackoutsStrategy,
   fileCrashesStrategy,
   stuckDisksStrategy,

@@ -24,6 +24,7 @@ import { QUEUE_VARIABLE, resolveQueueAddress } from '../queue/address.js'
 import type { SeedOptions } from './many.js'
 import type { RunJob, RunArguments } from './prepare.js'
 import { DEFAULT_SEEDS, getDefaultSeedCount } from '../../campaign/declared-options.js'
+import { canInstrument } from '../../campaign/plant/supported.js'
 
 /** The default number of events to list. Most runs have fewer. */
 const DEFAULT_TRACE_LENGTH = 1000
@@ -145,10 +146,11 @@ export async function runScenario(
   const { prepareRunJob } = await import('./prepare.js')
   const job = await prepareRunJob(scenario, options)
   const many = toSeedOptions(options, job)
-  if (options.lines && (job.hasPrograms || job.subject.reference.file === undefined))
+  const { reference, parameters } = job.subject
+  if (options.lines && (reference.file === undefined || !canInstrument(job.scenario.options(parameters))))
     throw new InputError(
       '--lines',
-      'line coverage needs a scenario from your own file. It does not work for built-in scenarios, or for Node and Go programs that run from their files',
+      'line coverage needs a scenario from your own file. It does not work for built-in scenarios, or for programs outside a cluster()',
     )
   if (typeof many.seeds === 'number' && many.seeds <= DEFAULT_SEEDS) delayV8Optimisation()
   else if (!job.hasPrograms) reduceV8BackgroundWork()
