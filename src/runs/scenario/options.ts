@@ -130,6 +130,11 @@ export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name ex
    * A ready protocol adds the guarantees of its options. Default: true.
    */
   readonly defaultChecks?: boolean
+  /**
+   * The gaps that are intended, each as `'code:subject'`, such as `'operation-never-succeeds:cas'`. The message of a gap prints its entry.
+   * Default: none.
+   */
+  readonly untested?: readonly string[]
   readonly limits?: Partial<Limits>
   /**
    * Functions that change each HTTP request that the command `seedbed races` sends, in this order, such as a login or `signedWebhook`.

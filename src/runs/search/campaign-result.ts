@@ -15,6 +15,7 @@ import { mergeRefusals } from '../run/refusals.js'
 import { addRequestKinds, type RequestKindCounts } from '../run/request-kinds.js'
 import { addTypeFilters } from '../run/type-filters.js'
 import { type Traffic, addTraffic } from '../run/traffic.js'
+import { type Gap, mergeGaps, toUntestedEntry } from '../../engine/input/gap.js'
 
 /** The result of many runs. @public */
 export interface CampaignResult {
@@ -58,22 +59,20 @@ export interface CampaignResult {
   smokeTest?: SmokeResult
   /** A hint for the user: which incidents (predefined fault patterns) the scenario could also test, and the line that enables them. */
   offer?: string
-  /** The names of the `sometimes` conditions that a run of real programs must reach, or a check has nothing to evaluate. @internal */
-  statesOfChecks?: readonly string[]
   /** The check whose recovery phase replaced the default `recovers` check. @internal */
   replacesRecovers?: string
-  /** The `sometimes` states that are reached when a custom fault has an effect. @internal */
-  statesOfFaults?: readonly string[]
   /** Warnings about checks that read nonexistent fields, or misuse their data in other ways. @internal */
   unknownFields?: readonly string[]
   /** Messages about checks that read a member's field only in the wrong place. They make the campaign undecided. @internal */
   misplacedFields?: readonly string[]
-  /** Warnings about calls in a scripted test (`story`) that matched nothing in any run, and so had no effect. @internal */
-  idleRules?: readonly string[]
+  /** The gaps that a single run or a probe has shown. @internal */
+  gaps?: readonly Gap[]
+  /** The entries of the scenario option `untested`. @internal */
+  untested?: readonly string[]
   /** Warnings about checks, from any run and from testing the checks with altered data. @internal */
   doubts?: readonly string[]
-  /** Warnings about checks that had nothing to evaluate in any run. @internal */
-  idleChecks?: readonly string[]
+  /** What no run has exercised. @internal */
+  idle?: readonly Gap[]
   /** @internal */
   requestKinds?: RequestKindCounts
   /** The non-zero exits of programs, by source line. @internal */
@@ -84,8 +83,6 @@ export interface CampaignResult {
   loadedModules?: number
   /** The first `unknownCommand` of a run. @internal */
   unknownCommand?: string
-  /** @internal */
-  scriptedFailures?: number
   /** How many extra faults were injected into a scripted test (`story`) without making it fail, summed over its seeds. @internal */
   tried?: ExtraFaultCounts
   /** Groups of database servers. Requests must reach at least one server in each group. @internal */
@@ -106,6 +103,9 @@ export interface CampaignResult {
 /** The minimum number of runs at which an unreached `sometimes` state shows that the campaign did not test what it claims to test. @public */
 export const ENOUGH_RUNS = 100
 
+/** The number of consecutive seeds after which the default strategy, `portfolio`, has used each fault strategy that it combines. */
+export const PORTFOLIO_CYCLE_SEEDS = 20
+
 /** Returns the number of runs that were not discarded. */
 export const countKeptRuns = ({ runs, discarded = 0 }: CampaignResult): number => runs - discarded
 
@@ -115,16 +115,6 @@ export function unreached(result: CampaignResult): string[] {
   return countKeptRuns(result) < ENOUGH_RUNS
     ? []
     : neverReached(result).filter((name) => !optionalStates.includes(name))
-}
-
-/**
- * Returns the `sometimes` states that no run reached, although a check has nothing to evaluate without them. This applies to tests of
- * real programs. Their campaigns are often small, so a missing state makes the verdict undecided after any number of runs. @internal
- */
-export function unjudged(result: CampaignResult): string[] {
-  const { runs, statesOfChecks = [], optionalStates = [] } = result
-  const isNeeded = (name: string): boolean => statesOfChecks.includes(name) && !optionalStates.includes(name)
-  return runs === 0 ? [] : neverReached(result).filter(isNeeded)
 }
 
 /** Returns the databases that no request has reached. */
@@ -197,16 +187,14 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   result.thrown = addThrownErrors(result.thrown, summary.thrown ?? [])
   for (const list of ['optionalStates', 'skippedRules'] as const)
     if (summary[list]) result[list] = [...new Set([...(result[list] ?? []), ...summary[list]])]
-  keepCommonMessages(result, 'idleRules', summary)
-  keepCommonMessages(result, 'idleChecks', summary)
+  keepCommonGaps(result, summary)
+  if (summary.gaps) result.gaps = mergeGaps([result.gaps, summary.gaps])
   if (summary.doubts) result.doubts = [...new Set([...(result.doubts ?? []), ...summary.doubts])]
   if (summary.exits) result.exits = mergeExits([...(result.exits ?? []), ...listExits(summary)])
   if (summary.typeFilters) result.typeFilters = addTypeFilters(result.typeFilters, summary.typeFilters)
   if (summary.tried) result.tried = addExtraFaultCounts(result.tried, summary.tried)
   if (summary.requestKinds) result.requestKinds = addRequestKinds(result.requestKinds, summary.requestKinds)
   if (summary.unknownCommand) result.unknownCommand ??= summary.unknownCommand
-  if (summary.scriptedFailures)
-    result.scriptedFailures = (result.scriptedFailures ?? 0) + summary.scriptedFailures
   if (summary.silenced) result.silenced++
   if (summary.software) result.software = { ...result.software, ...summary.software }
   for (const [timer, fired] of Object.entries(summary.longTimers ?? {}))
@@ -218,16 +206,18 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   if (verdict === 'fail') planned.failures++
 }
 
-/** Keeps only those messages in `result[list]` that all runs so far have reported. */
-export function keepCommonMessages(
-  result: CampaignResult,
-  list: 'idleRules' | 'idleChecks',
-  run: RunSummary,
-): void {
-  if (run.discarded) return
-  const before = countKeptRuns(result) === 1 ? run[list] : result[list]
-  if (before !== undefined) result[list] = before.filter((line) => run[list]?.includes(line))
+/** Keeps in `result.idle` only what all runs so far have left idle. */
+function keepCommonGaps(result: CampaignResult, { discarded, idle = [] }: RunSummary): void {
+  if (discarded) return
+  const before = countKeptRuns(result) === 1 ? idle : (result.idle ?? [])
+  if (before.length === 0) return
+  const entries = new Set(idle.map(toUntestedEntry))
+  result.idle = before.filter((gap) => entries.has(toUntestedEntry(gap)))
 }
+
+/** Returns a result with further gaps. */
+export const addGaps = (result: CampaignResult, gaps: readonly Gap[]): CampaignResult =>
+  gaps.length === 0 ? result : { ...result, gaps: mergeGaps([result.gaps, gaps]) }
 
 /** Adds the smoke test to the result of all seeds. */
 export function addSmokeTest(result: CampaignResult, smokeTest: SmokeResult): void {
