@@ -57,6 +57,11 @@ export class SimulatedDisk implements DiskDevice {
     return this.unflushedLost
   }
 
+  /** Whether a crash could now lose a write. @internal */
+  get hasUnflushedWrites(): boolean {
+    return this.pending.length > 0
+  }
+
   read<R>(file: string): readonly R[] {
     this.opened.add(file)
     const state = this.files.get(file)

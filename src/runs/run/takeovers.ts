@@ -106,7 +106,7 @@ export class Takeovers {
     const { context, random, supply, finder } = this
     const { now } = context
     this.due = Infinity
-    const byRole = this.writer !== undefined && context.leads(this.writer) ? this.writer : finder.findByRole()
+    const byRole = this.writer !== undefined && context.showsLeaderRole(this.writer) ? this.writer : finder.findByRole()
     const byTraffic = finder.findByTraffic(now - supply.timeout / 2)
     const leader = byRole ?? byTraffic ?? this.writer
     if (leader === undefined || !this.candidates.includes(leader)) return
@@ -179,7 +179,7 @@ export class Takeovers {
           ? finder.findByTraffic(Math.max(since, context.now - supply.timeout / 4), leader)
           : undefined
     if (found !== undefined || (sign !== 'response' && context.now < since + 3 * supply.timeout)) return found
-    const others = sides[1].filter((id) => this.candidates.includes(id))
+    const others = this.candidates.filter((id) => !sides[0].includes(id))
     return others.length > 0 ? this.random.pick(others) : undefined
   }
 

@@ -16,6 +16,7 @@ import { addRequestKinds, type RequestKindCounts } from '../run/request-kinds.js
 import { addTypeFilters } from '../run/type-filters.js'
 import { type Traffic, addTraffic } from '../run/traffic.js'
 import { type Gap, mergeGaps, toUntestedEntry } from '../../engine/input/gap.js'
+import { addKeySituations, type KeySituations } from '../run/key-situations.js'
 
 /** The result of many runs. @public */
 export interface CampaignResult {
@@ -94,6 +95,8 @@ export interface CampaignResult {
    * of the seeds, and the last seed with a new state. Absent for hosted programs, whose state is not visible.
    */
   situations?: { readonly reached: number; readonly late: number; readonly lastNewSeed: number }
+  /** @internal */
+  keySituations?: KeySituations
   /** All runs that did not pass, in the order of seeds. */
   failures: RunSummary[]
   /** Whether the campaign ended before all seeds had run. */
@@ -194,6 +197,7 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   if (summary.typeFilters) result.typeFilters = addTypeFilters(result.typeFilters, summary.typeFilters)
   if (summary.tried) result.tried = addExtraFaultCounts(result.tried, summary.tried)
   if (summary.requestKinds) result.requestKinds = addRequestKinds(result.requestKinds, summary.requestKinds)
+  if (summary.keySituations) result.keySituations = addKeySituations(result.keySituations, summary.keySituations)
   if (summary.unknownCommand) result.unknownCommand ??= summary.unknownCommand
   if (summary.silenced) result.silenced++
   if (summary.software) result.software = { ...result.software, ...summary.software }

@@ -99,7 +99,7 @@ export class CampaignSeeds implements CampaignRecords {
 
   /** Estimates the final number of seeds from the runs so far. Returns undefined if only the time budget limits it. */
   estimateSeeds(result: CampaignResult): number | undefined {
-    return this.grows ? Math.max(this.count, estimateDefaultSeeds(result)) : this.requested
+    return this.grows ? Math.max(this.count, estimateDefaultSeeds(result, this.job.seedBudget)) : this.requested
   }
 
   /** Whether the campaign must stop starting new seeds. */
@@ -150,7 +150,7 @@ export class CampaignSeeds implements CampaignRecords {
   }
 
   private grow(whole: CampaignResult, outages: readonly SavedOutage[]): number {
-    const more = countAdditionalSeeds(removeAccepted({ whole, outages }, this).result)
+    const more = countAdditionalSeeds(removeAccepted({ whole, outages }, this).result, this.job.seedBudget)
     this.count += more
     this.resume(this.from + whole.runs)
     return more

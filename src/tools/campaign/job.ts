@@ -6,6 +6,7 @@ import type { ScenarioSource } from './source.js'
 import type { AcceptedFailures } from './findings.js'
 import type { CodeUnderTest } from './code-under-test.js'
 import { DEFAULT_SEEDS, type CampaignSettings } from './declared-options.js'
+import type { SeedBudget } from '../../runs/search/work.js'
 
 /** Callbacks for the progress of a campaign. */
 export interface CampaignListener {
@@ -52,6 +53,8 @@ export interface CampaignJob extends CampaignContext {
   readonly seeds?: number | 'auto' | undefined
   readonly from: number
   readonly shard?: Shard | undefined
+  /** The budget of `seeds: 'auto'`. Default: that of `seedbed run`. */
+  readonly seedBudget?: SeedBudget | undefined
   /** Whether the user has selected one seed of a test. That seed need not exercise everything. */
   readonly isSingleSeed?: boolean | undefined
   /** The time limit for runs, ms of real time. */

@@ -6,6 +6,7 @@ import { type ExtraFaultCounts } from '../../runs/run/further/extra-fault-counts
 import { countEffectiveFaults } from '../../runs/scenario/default-checks.js'
 import { countKeptRuns, PORTFOLIO_CYCLE_SEEDS } from '../../runs/search/campaign-result.js'
 import { getSuccessPercent } from '../../runs/search/operation-gaps.js'
+import type { KeySituations } from '../../runs/run/key-situations.js'
 import type { CampaignOutcome } from './outcome.js'
 
 /** A deeper search has this many times the seeds, and at least `MIN_DEEPER_SEEDS`. */
@@ -18,7 +19,7 @@ export function planDeeperSearch(runs: number, wallMs: number): { seeds: number;
   return { seeds, time: `about ${formatRemainingTime(Math.max(1, (wallMs * seeds) / runs / 1000))}` }
 }
 
-/** Returns the summary line of a passing test: about 120 columns with a short test name. `seedbed run` prints the details. */
+/** Returns the summary of a passing test: at most two lines of about 120 columns, with a short test name. `seedbed run` prints the details. */
 export function formatPassSummary({ result, wallMs }: Pick<CampaignOutcome, 'result' | 'wallMs'>): string {
   const { discarded, virtualMs, tried, runs, faults } = result
   const kept = countKeptRuns(result)
@@ -26,14 +27,33 @@ export function formatPassSummary({ result, wallMs }: Pick<CampaignOutcome, 'res
   // Without faults, more seeds add little. Few seeds are the user's choice, and their time is mostly that of starting.
   const goesDeeper = !tried && runs >= PORTFOLIO_CYCLE_SEEDS && countEffectiveFaults(faults) > 0
   const { seeds, time } = planDeeperSearch(runs, wallMs)
-  return [
+  const reached = tried ? undefined : describeKeySituations(result)
+  const summary = [
     `no ${result.passed < kept ? 'new ' : ''}violation in ${formatCount(kept, 'run')}${discarded ? ` (${discarded} more discarded)` : ''}`,
     `${formatDuration(virtualMs)} simulated`,
-    tried ? formatAdditionalFaults(tried) : formatFaultCount(result),
+    ...(reached ? [] : [tried ? formatAdditionalFaults(tried) : formatFaultCount(result)]),
     ...(successes === undefined ? [] : [`${successes} % ops ok`]),
     ...describeUntested(result),
     ...(goesDeeper ? [`deeper: SEEDBED_SEEDS=${seeds}, ${time}`] : []),
   ].join(' · ')
+  return reached ? `${summary}\n  reached ${reached}` : summary
+}
+
+/** The singular of each key situation, before and after its plural ending. */
+const SITUATION_NAMES: Record<keyof KeySituations, readonly [noun: string, rest: string]> = {
+  leaderChanges: ['change', 'of leader'],
+  deposedRequests: ['request', 'to a deposed leader'],
+  lossyRestarts: ['restart', 'with unflushed data'],
+  operationsInFaults: ['op', 'during a fault'],
+}
+
+/** Returns the counts of the key situations that a scenario allows; undefined if it allows none. */
+export function describeKeySituations({ keySituations = {} }: CampaignResult): string | undefined {
+  const counts = Object.entries(SITUATION_NAMES).flatMap(([name, [noun, rest]]) => {
+    const count = keySituations[name as keyof KeySituations]
+    return count === undefined ? [] : `${formatCount(count, noun)} ${rest}`
+  })
+  return counts.length === 0 ? undefined : counts.join(' · ')
 }
 
 /** Returns the count of the scenario's `untested` entries, if it has any. */

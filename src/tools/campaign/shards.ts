@@ -5,7 +5,7 @@ import type { CampaignJob } from './job.js'
 import { DEFAULT_SEEDS } from './declared-options.js'
 
 /** Returns the total number of seeds for a sharded campaign with `seeds: 'auto'`. Every shard estimates it from the same initial runs. */
-export async function estimateTotalSeeds({ code, executor, from, signal }: CampaignJob): Promise<number> {
+export async function estimateTotalSeeds({ code, executor, from, signal, seedBudget }: CampaignJob): Promise<number> {
   // The shard that owns a seed reports its failure.
   const sample = await campaignRuns(code.scenario, {
     from,
@@ -17,5 +17,5 @@ export async function estimateTotalSeeds({ code, executor, from, signal }: Campa
   })
   return sample.passed === 0 || sample.passed + (sample.discarded ?? 0) < DEFAULT_SEEDS
     ? DEFAULT_SEEDS
-    : estimateDefaultSeeds(sample)
+    : estimateDefaultSeeds(sample, seedBudget)
 }

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../kernel/index.js'
-import type { RunContext } from './run-context.js'
+import type { Adversary } from './adversary.js'
 
 /** Guesses which server leads, from what a run shows. It only aims faults and requests, and never decides a verdict. */
 export class LeaderFinder {
@@ -8,7 +8,7 @@ export class LeaderFinder {
 
   /** @param candidates - the servers that can lead */
   constructor(
-    private readonly context: RunContext,
+    private readonly context: Adversary,
     private readonly candidates: readonly NodeId[],
   ) {
     this.sent = new Map(candidates.map((id) => [id, new Map()]))
@@ -17,7 +17,7 @@ export class LeaderFinder {
 
   /** Returns a server that has the role of a leader, apart from `excluded`. */
   findByRole(excluded?: NodeId): NodeId | undefined {
-    return this.candidates.find((id) => id !== excluded && this.context.leads(id))
+    return this.candidates.find((id) => id !== excluded && this.context.showsLeaderRole(id))
   }
 
   /** Returns the server that has sent to more servers than any other since a time, ms. Followers send only to their leader. */

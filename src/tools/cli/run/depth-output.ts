@@ -2,7 +2,7 @@ import type { CampaignResult } from 'seedbed/search'
 import { describeTriedFaults } from '../../../runs/run/further/extra-fault-counts.js'
 import { getDeferrableNemeses } from '../../../runs/run/live-faults.js'
 import { PORTFOLIO_CYCLE_SEEDS } from '../../../runs/search/campaign-result.js'
-import { describeSearchDepth, planDeeperSearch } from '../../campaign/pass-line.js'
+import { describeKeySituations, describeSearchDepth, planDeeperSearch } from '../../campaign/pass-line.js'
 import { formatUnreachedLines } from '../../campaign/plant/lines-text.js'
 import { formatLabel } from '../output/layout.js'
 import type { RunJob } from './prepare.js'
@@ -21,7 +21,8 @@ export function formatSearchDepth(job: RunJob, result: CampaignResult, wallMs: n
     isOpen || job.subject.reference.program !== undefined
       ? `${more}; rare bugs take thousands of seeds`
       : `${more}, or a plain nemesis() for more faults`
-  return [`${formatLabel('depth')}${describeSearchDepth(result)}`, `${formatLabel('deeper')}${advice}`]
+  const reached = describeKeySituations(result)
+  return [...(reached ? [`${formatLabel('reached')}${reached}`] : []), `${formatLabel('depth')}${describeSearchDepth(result)}`, `${formatLabel('deeper')}${advice}`]
 }
 
 /** Returns the output of `--lines`. */
