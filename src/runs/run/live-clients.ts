@@ -229,11 +229,13 @@ export class LiveClients {
   private choose({ requests, repeatable }: LiveClient, wanted: RequestPreference): PooledRequest | undefined {
     const { read, areIndependent } = this.supply
     if (wanted === 'any' || read === undefined || !areIndependent) return requests.shift()
+    // An old leader may have cached only what it has served, so a takeover writes that again.
+    const keepsFocus = wanted === 'read' || this.supply.hasTakeovers === true
     const free = wanted === 'read' ? repeatable : []
     const choices = [...free, ...requests.slice(0, REQUEST_LOOKAHEAD)]
     const scores = choices.map(({ reads, values }) =>
       reads === (wanted === 'read')
-        ? values.filter((value) => reads && this.focus.includes(value)).length
+        ? values.filter((value) => keepsFocus && this.focus.includes(value)).length
         : -1,
     )
     const best = scores.indexOf(Math.max(0, ...scores))

@@ -118,7 +118,8 @@ export class Takeovers {
       since: now,
       rates: way === 'drift' ? RATES : undefined,
       until: now,
-      nextWrite: now + supply.timeout / 4,
+      // Without a sign of the successor, an early write may be redirected to the old leader, and block its client.
+      nextWrite: now + supply.timeout * (byRole ?? byTraffic ? 0.25 : random.between(0.5, 2)),
       writesLeft: random.int(1, 3),
     }
     if (!this.prolong(takeover)) return
