@@ -1,5 +1,5 @@
 /** Helps a ready protocol to list the checks that its options imply. */
-import type { Check, ScenarioOptions } from 'seedbed'
+import { type Check, type ScenarioOptions, sometimes, type Sometimes } from 'seedbed'
 import { PASS } from 'seedbed/check'
 
 /** The time limit of the default check `recovers`, ms. */
@@ -25,3 +25,19 @@ export function ifRecovering({ clients }: ScenarioOptions, check: Check): Check[
   }
   return [{ ...check, monitor }]
 }
+
+/** Creates a state that shows that an option was exercised. If no run reaches it, the campaign has a gap with this advice. */
+export const optionGoal = (name: string, advice: string, monitor: Sometimes['monitor']): Sometimes => ({
+  ...sometimes(name, monitor),
+  advice,
+})
+
+export const whenNoted =
+  (kind: string): Sometimes['monitor'] =>
+  () => ({ kinds: [kind], noted: () => true })
+
+/** Returns the checks, of which the first requires these states. It must be a guarantee. */
+export const withGoals = ([first, ...others]: readonly Check[], goals: readonly Sometimes[]): Check[] => [
+  goals.length === 0 ? first : { ...first, reaches: goals },
+  ...others,
+]

@@ -1,4 +1,12 @@
-import { adaptable, type Adaptable, type AdaptableOptions, InputError, type Check, type ProcessFactory, type ScenarioOptions } from 'seedbed'
+import {
+  adaptable,
+  type Adaptable,
+  type AdaptableOptions,
+  InputError,
+  type Check,
+  type ProcessFactory,
+  type ScenarioOptions,
+} from 'seedbed'
 import { asTestMistake } from '../../src/engine/input/input-error.js'
 import type { FactoryTraits } from '../../src/runs/scenario/factory-traits.js'
 import type { OptionRules } from './option-rules.js'
@@ -23,7 +31,14 @@ export const allServers = (count: number): number => count
 export function readyFactory<F extends (options?: any, classes?: any) => ProcessFactory>(
   name: string,
   make: F,
-  { options: rules, quorum, implies, describe, isOperatorCommand, ...rest }: Requirements<NonNullable<Parameters<F>[0]>>,
+  {
+    options: rules,
+    quorum,
+    implies,
+    describe,
+    isOperatorCommand,
+    ...rest
+  }: Requirements<NonNullable<Parameters<F>[0]>>,
 ): Adaptable<F> {
   const validated = (given?: NonNullable<Parameters<F>[0]>, classes?: object): ProcessFactory => {
     const hasSubclass = typeof classes === 'function' || Object.values(classes ?? {}).some(Boolean)

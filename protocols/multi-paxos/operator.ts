@@ -13,7 +13,10 @@ export const createOperator = ({ quorums }: MultiPaxosOptions): Operator => ({
   },
   prepare(parts) {
     if (quorums !== undefined)
-      throw new InputError('withOperator', 'cannot change the members of multiPaxos() with the option quorums')
+      throw new InputError(
+        'withOperator',
+        'cannot change the members of multiPaxos() with the option quorums',
+      )
     // After a change, any one server may be the only acceptor.
     const { servers } = parts
     return { ...parts, servers: { ...servers, quorum: servers.quorum ?? servers.count } }

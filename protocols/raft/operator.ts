@@ -1,4 +1,11 @@
-import { type ClientEnv, InputError, type NodeId, type ProcessFactory, type RandomStream, type ScenarioOptions } from 'seedbed'
+import {
+  type ClientEnv,
+  InputError,
+  type NodeId,
+  type ProcessFactory,
+  type RandomStream,
+  type ScenarioOptions,
+} from 'seedbed'
 import {
   LogClient,
   LogSessionClient,
@@ -10,6 +17,7 @@ import type { Json } from 'seedbed/protocols/state-machines'
 import type { ConfigurationChange } from './extensions/configuration.js'
 import type { OperatorRequest } from './messages.js'
 import type { RaftOptions } from './options.js'
+import type { ClientOrigin } from '../replicated-log/implied-checks.js'
 import type { Operator } from '../replicated-log/operator.js'
 import { readyFactory } from '../common/ready-factory.js'
 import { LOG_CLIENT_RULES } from '../common/consensus-rules.js'
@@ -79,7 +87,11 @@ export function createOperator({ membership = 'fixed' }: RaftOptions): Operator 
     if (membership === 'fixed' || random.chance(0.2)) return { f: 'transferLeadership', to: one }
     const f = 'changeMembership'
     if (membership === 'joint' && random.chance(0.3))
-      return { f, add: others.slice(0, random.int(1, 2)), remove: [one, ...others.slice(2, random.int(2, 3))] }
+      return {
+        f,
+        add: others.slice(0, random.int(1, 2)),
+        remove: [one, ...others.slice(2, random.int(2, 3))],
+      }
     return { f, [random.pick(['add', 'add', 'add', 'add', 'remove', 'remove', 'remove', 'learn'])]: [one] }
   }
   return { drawCommand, prepare: useOperatorClients }
@@ -88,7 +100,7 @@ export function createOperator({ membership = 'fixed' }: RaftOptions): Operator 
 /** Replaces the unchanged clients of a log by those that can also send an operator's commands. */
 function useOperatorClients(parts: ScenarioOptions): ScenarioOptions {
   const clients = parts.clients!
-  const { madeBy, options, classes } = clients.process as Record<string, any>
+  const { madeBy, options, classes } = clients.process as ClientOrigin
   if ('isOperatorCommand' in clients.process) return parts
   if (classes !== undefined || (madeBy !== 'logClient' && madeBy !== 'logSessionClient'))
     throw new InputError(

@@ -207,13 +207,14 @@ function createReplicaCheck(budget: number): Check {
   const monitor: Check['monitor'] = (run) => {
     const states = new Map<number, { readonly node: string; readonly state: string }>()
     const looked = new Map<string, { incarnation: number; appliedIndex: number; skipped: number }>()
-    const compare = (node: NodeView<ReplicatedLog>, maySkip: boolean): string | void => {
+    const compare = (node: NodeView, maySkip: boolean): string | void => {
       const { id, incarnation } = node
-      const process = logOn(node)
+      const process = logOn(node as NodeView<ReplicatedLog>)
       if (process === null) return
       const { appliedIndex, stateMachine, sessions } = process
       const before = looked.get(id)
-      const gap = before?.incarnation === incarnation ? Math.abs(appliedIndex - before.appliedIndex) : Infinity
+      const gap =
+        before?.incarnation === incarnation ? Math.abs(appliedIndex - before.appliedIndex) : Infinity
       if (gap <= (maySkip ? (before?.skipped ?? 0) : 0)) return
       const state = encodeSnapshot([stateMachine.snapshot(), sessions.snapshot()])
       looked.set(id, { incarnation, appliedIndex, skipped: Math.floor(state.length / budget) })

@@ -53,7 +53,10 @@ function addCommands(workload: Workload, operator: Operator, parts: ScenarioOpti
     const { random, duration } = site
     const operations = [...workload.draw(site)]
     for (let left = Math.ceil(random.pick(COMMAND_COUNTS) / parts.clients!.count); left > 0; left--)
-      operations.push({ at: Math.floor(duration * random.next()), input: operator.drawCommand(random, names) })
+      operations.push({
+        at: Math.floor(duration * random.next()),
+        input: operator.drawCommand(random, names),
+      })
     return operations.sort((a, b) => a.at - b.at)
   }
   // Keep the workload's requests after the faults, but not its lazy schedule, which lacks the commands.

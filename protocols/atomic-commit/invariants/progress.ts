@@ -229,7 +229,9 @@ export const toldUnasked: Check = {
         return undefined
       },
       end(end) {
-        return wrong === undefined || foundAt >= findEndOfCalm(end) ? { verdict: 'pass' } : { verdict: 'fail', message: wrong }
+        return wrong === undefined || foundAt >= findEndOfCalm(end)
+          ? { verdict: 'pass' }
+          : { verdict: 'fail', message: wrong }
       },
     }
   },

@@ -1,7 +1,16 @@
 import type { Check, NodeView, RunView } from 'seedbed'
 import { readingInvariant, reportedLast } from 'seedbed/protocols/view'
 import { serverOn, serversOf, suggestField } from './server-on.js'
-import { entryAt, lastIndexOf, PerNode, isSameEntry, formatEntry, type Place, type RaftView, readFreshEntry } from './raft-view.js'
+import {
+  entryAt,
+  lastIndexOf,
+  PerNode,
+  isSameEntry,
+  formatEntry,
+  type Place,
+  type RaftView,
+  readFreshEntry,
+} from './raft-view.js'
 import { ObservedLog } from './others-log.js'
 import { guarantee } from '../../common/kinds.js'
 
@@ -32,7 +41,9 @@ class Commits {
 
   constructor(run: RunView) {
     this.everyone = serversOf(run).map(({ id }) => id)
-    this.replicas = new Map(this.everyone.map((id) => [id, { log: new ObservedLog(), sent: 0, isHidden: false }]))
+    this.replicas = new Map(
+      this.everyone.map((id) => [id, { log: new ObservedLog(), sent: 0, isHidden: false }]),
+    )
   }
 
   update(node: NodeView): string | void {
@@ -47,7 +58,8 @@ class Commits {
     const changed = log.update(server.log)
     if (changed !== 0 && changed <= had) {
       const found = this.findUnderReplicated(this.commits.slice(changed - 1, had))
-      if (found !== undefined) return found + suggestField(server, server.log.hasShifted ? 'snapshot' : 'configuration')
+      if (found !== undefined)
+        return found + suggestField(server, server.log.hasShifted ? 'snapshot' : 'configuration')
     }
     const fresh = this.listNewCommits(node.id, server)
     replica.configuration = server.configuration

@@ -89,7 +89,12 @@ export const electionSafety: Check = guarantee({
  */
 export const leaderAppendOnly = guarantee(
   createLogInvariant('leader-append-only', () => {
-    const led = new PerNode<{ incarnation: number; term: number; length: number; last: LogEntry | undefined }>(() => ({
+    const led = new PerNode<{
+      incarnation: number
+      term: number
+      length: number
+      last: LogEntry | undefined
+    }>(() => ({
       incarnation: 0,
       term: -1,
       length: 0,
@@ -100,7 +105,8 @@ export const leaderAppendOnly = guarantee(
       if (server?.role !== 'leader') return
       const before = led.get(node.id)
       // The only voter can lose a term that it has not saved, and lead it again.
-      if (before.incarnation !== node.incarnation) Object.assign(before, { incarnation: node.incarnation, term: -1 })
+      if (before.incarnation !== node.incarnation)
+        Object.assign(before, { incarnation: node.incarnation, term: -1 })
       const { log } = server
       const kept = before.length <= log.snapshotIndex || entryAt(log, before.length) === before.last
       if (before.term === server.currentTerm && !kept) {

@@ -1,6 +1,6 @@
 /** The checks that a scenario with `raft()` and `raftInvariants` gets without listing them. */
 import type { Check, ScenarioOptions } from 'seedbed'
-import { listsGuarantees } from '../../common/implied-checks.js'
+import { listsGuarantees, withGoals } from '../../common/implied-checks.js'
 import { checkList, guarantee } from '../../common/kinds.js'
 import { findClientOptions, listLogGuarantees } from '../../replicated-log/implied-checks.js'
 import { logStaysShort } from '../../replicated-log/progress.js'
@@ -8,7 +8,8 @@ import type { RaftSettings } from '../options.js'
 import { raftInvariants } from './index.js'
 import { leaderHearsMajority, requestsTakenUp, votersWait } from './leaders.js'
 import { changesMade, handsOver, oneChangeAtATime, removedLeadersLeave } from './membership.js'
-import { leasedReadsConfirmed, readsAnswered, readsConfirmed, sessionsLast } from './reads.js'
+import { listOptionGoals } from './option-goals.js'
+import { createReadTest, leasedReadsConfirmed, readsAnswered, readsConfirmed, sessionsLast } from './reads.js'
 import { snapshotsMatchLog } from './snapshots.js'
 
 /** With the default latency, a transfer ends within this time, ms. So no timeout or retry that is at least as long interrupts it. */
@@ -18,7 +19,7 @@ export function listImpliedChecks(parts: ScenarioOptions, settings: RaftSettings
   if (!listsGuarantees(parts, raftInvariants)) return []
   const { heartbeat, electionTimeout, sessionTimeout, membership } = settings
   return checkList([
-    ...listLogGuarantees(parts, heartbeat),
+    ...withGoals(listLogGuarantees(parts, heartbeat), listOptionGoals(settings)),
     votersWait({ timeout: electionTimeout[0] }),
     ...(sessionTimeout > 0 ? [guarantee(sessionsLast({ timeout: sessionTimeout }))] : []),
     ...listReadChecks(parts, settings),
@@ -38,18 +39,8 @@ function listReadChecks(parts: ScenarioOptions, settings: RaftSettings): Check[]
   if (client === undefined || parts.network?.links !== undefined) return rules
   // A client may try every server before it reaches the leader.
   const within = (parts.servers.count + 1) * client.retry[1] + 2 * electionTimeout[1]
-  const monitor: Check['monitor'] = (run) => {
-    let machine: ReturnType<typeof stateMachine> | undefined
-    const isRead = (command: unknown): boolean => {
-      try {
-        return Boolean((machine ??= stateMachine()).isRead?.(command as never))
-      } catch {
-        // The server rejects such a command.
-        return false
-      }
-    }
-    return readsAnswered({ within, isRead }).monitor(run)
-  }
+  const monitor: Check['monitor'] = (run) =>
+    readsAnswered({ within, isRead: createReadTest(stateMachine) }).monitor(run)
   return [...rules, { name: 'reads-answered', kind: 'guarantee', monitor }]
 }
 

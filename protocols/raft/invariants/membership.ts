@@ -173,7 +173,8 @@ export function handsOver({ within, settled, isCalmOnly }: HandsOverOptions): Ch
             const after = transfers.at(i + 1)
             // Skip transfers that are close together: a leader may still work on one after a retry has returned its
             // result.
-            const isRecent = ({ completed = Infinity }: Operation): boolean => completed > transfer.invoked - settled
+            const isRecent = ({ completed = Infinity }: Operation): boolean =>
+              completed > transfer.invoked - settled
             if (transfers.slice(0, i).some(isRecent)) continue
             if ((after?.invoked ?? Infinity) <= transfer.invoked + within) continue
             const message = checkTransfer(transfer)

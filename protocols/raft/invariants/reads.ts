@@ -5,7 +5,7 @@ import { serverOn, serversOf } from './server-on.js'
 import { entryAt, PerNode, type RaftView } from './raft-view.js'
 import type { ClientRequest, NumberedRequest } from 'seedbed/protocols/replicated-log'
 import { leaderOfCore } from '../../replicated-log/progress.js'
-import type { Json } from 'seedbed/protocols/state-machines'
+import type { Json, StateMachine } from 'seedbed/protocols/state-machines'
 import type { Command } from '../core/log.js'
 import { conformance } from '../../common/kinds.js'
 
@@ -110,6 +110,19 @@ export const readsConfirmed: Check = conformance(createReadConfirmationCheck('re
  */
 export const leasedReadsConfirmed = ({ lease }: { readonly lease: number }): Check =>
   conformance(createReadConfirmationCheck('leased-reads-confirmed', lease))
+
+/** Returns a function that asks a state machine of its own whether a command is a read. */
+export function createReadTest(stateMachine: () => StateMachine): (command: unknown) => boolean {
+  let machine: StateMachine | undefined
+  return (command) => {
+    try {
+      return Boolean((machine ??= stateMachine()).isRead?.(command as Json))
+    } catch {
+      // The servers reject such a command.
+      return false
+    }
+  }
+}
 
 /** Options of `readsAnswered`. @internal */
 export interface ReadsAnsweredOptions {

@@ -26,7 +26,13 @@ interface Terms {
 export const termMonotone: Check = guarantee({
   name: 'term-monotone',
   monitor(run) {
-    const terms = new PerNode<Terms>(() => ({ incarnation: 0, latest: 0, announced: 0, written: 0, sent: [] }))
+    const terms = new PerNode<Terms>(() => ({
+      incarnation: 0,
+      latest: 0,
+      announced: 0,
+      written: 0,
+      sent: [],
+    }))
     let hasUserServers = false
     return readingMonitor(run, {
       sent: ({ from, body }: MessageView) => void (hasUserServers && collect(terms.get(from), body)),
@@ -59,7 +65,8 @@ const collect = ({ incarnation, sent }: Terms, body: unknown): unknown => incarn
 function findAnnouncedTerm(server: RaftView, { announced, sent }: Terms): number {
   const { currentTerm, durableTerm } = server
   if (!isUserServer(server) || announced === currentTerm) return currentTerm
-  if (durableTerm === undefined) return sent.some((body) => mayCarry(body, currentTerm)) ? currentTerm : announced
+  if (durableTerm === undefined)
+    return sent.some((body) => mayCarry(body, currentTerm)) ? currentTerm : announced
   // A term that has left the server must be durable, whatever the view says.
   const isSent = sent.some((body) => (Object(body) as { term?: unknown }).term === currentTerm)
   return Math.max(announced, isSent ? currentTerm : Math.min(durableTerm, currentTerm))
@@ -68,7 +75,8 @@ function findAnnouncedTerm(server: RaftView, { announced, sent }: Terms): number
 /** Returns whether a message may contain a term. Encoded data always may. */
 function mayCarry(value: unknown, term: number, depth = 4): boolean {
   if (typeof value === 'string') return value.includes(String(term)) && !/^[a-z]+\d+$/i.test(value)
-  if (typeof value !== 'object' || value === null) return typeof value !== 'boolean' && Number(value ?? -1) === term
+  if (typeof value !== 'object' || value === null)
+    return typeof value !== 'boolean' && Number(value ?? -1) === term
   if (ArrayBuffer.isView(value) || depth === 0) return true
   const { type, term: own } = value as { readonly type?: unknown; readonly term?: unknown }
   if (type === 'tcp data' || type === 'udp') return true

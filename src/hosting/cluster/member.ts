@@ -298,7 +298,8 @@ export class Member extends Program implements MemberContext {
         this.#onMembershipChange = handler
       },
       expose: (instance) => {
-        if (Object(instance) !== instance) throw invalidArgument('expose', 'the argument', 'an object', instance)
+        if (Object(instance) !== instance)
+          throw invalidArgument('expose', 'the argument', 'an object', instance)
         this.#exposed = instance
       },
       loadModule,

@@ -81,7 +81,9 @@ export class SituationCounter {
     const hasClients = history.length > 0
     return {
       ...((leaderChanges > 0 || mayDepose) && { leaderChanges }),
-      ...((deposedRequests > 0 || (leaderChanges > 0 && hasClients && has('partition'))) && { deposedRequests }),
+      ...((deposedRequests > 0 || (leaderChanges > 0 && hasClients && has('partition'))) && {
+        deposedRequests,
+      }),
       ...((lossyRestarts > 0 || (this.hasUnflushedData && has('crash'))) && { lossyRestarts }),
       ...(hasClients && faults.length > 0 && { operationsInFaults: countOverlaps(history, faults) }),
     }
@@ -100,7 +102,8 @@ function countOverlaps(history: readonly Operation[], faults: readonly FaultPeri
   let next = 0
   let lastEnd = -Infinity
   for (const { invoked, completed = Infinity } of history) {
-    for (; next < faults.length && faults[next].at <= invoked; next++) lastEnd = Math.max(lastEnd, faults[next].until)
+    for (; next < faults.length && faults[next].at <= invoked; next++)
+      lastEnd = Math.max(lastEnd, faults[next].until)
     if (lastEnd > invoked || (next < faults.length && faults[next].at <= completed)) count++
   }
   return count

@@ -192,7 +192,8 @@ export class LiveClients {
 
   private ended(client: LiveClient): void {
     const ended = this.awaited.get(client)
-    if (this.awaited.delete(client)) ended?.({ isOk: client.driver.outcome === 'ok', server: this.findContact(client) })
+    if (this.awaited.delete(client))
+      ended?.({ isOk: client.driver.outcome === 'ok', server: this.findContact(client) })
     const server = this.writers.get(client)
     if (this.writers.delete(client)) this.readAll(server)
   }
@@ -216,7 +217,8 @@ export class LiveClients {
     const { input, reads, values } = chosen
     if (!reads) this.focus = values
     const { driver } = client
-    const canAsk = (id: NodeId): boolean => (this.supply.hasTakeovers ? driver.servers.includes(id) : driver.canAsk(id))
+    const canAsk = (id: NodeId): boolean =>
+      this.supply.hasTakeovers ? driver.servers.includes(id) : driver.canAsk(id)
     const aim = server !== undefined && canAsk(server) && { server }
     const operation = { id: ++this.lastId, client: client.id, at, input, ...aim }
     this.left--

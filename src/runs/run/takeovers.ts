@@ -24,7 +24,12 @@ export interface DirectedClients {
    *
    * @param avoided - a server whose own clients should stay idle
    */
-  ask(kind: 'read' | 'write', server: NodeId | undefined, ended?: (response: Response) => void, avoided?: NodeId): boolean
+  ask(
+    kind: 'read' | 'write',
+    server: NodeId | undefined,
+    ended?: (response: Response) => void,
+    avoided?: NodeId,
+  ): boolean
   /** Calls back after a time, ms, unless the clients' time is over by then. */
   after(ms: number, act: () => void): void
 }
@@ -87,7 +92,8 @@ export class Takeovers {
   /** Writes until the servers work, and then cuts off their leader. */
   private prepare(): void {
     const { context, clients, supply, random } = this
-    if (context.now >= this.due && (clients.countIdle() > 0 || context.now > this.due + supply.timeout)) return this.begin()
+    if (context.now >= this.due && (clients.countIdle() > 0 || context.now > this.due + supply.timeout))
+      return this.begin()
     if (this.due < Infinity || context.now < this.nextWarmUp) return
     const leader = this.finder.findByRole() ?? this.finder.findByTraffic(context.now - supply.timeout / 2)
     // A request without a leader would block its client for long.
@@ -106,7 +112,8 @@ export class Takeovers {
     const { context, random, supply, finder } = this
     const { now } = context
     this.due = Infinity
-    const byRole = this.writer !== undefined && context.showsLeaderRole(this.writer) ? this.writer : finder.findByRole()
+    const byRole =
+      this.writer !== undefined && context.showsLeaderRole(this.writer) ? this.writer : finder.findByRole()
     const byTraffic = finder.findByTraffic(now - supply.timeout / 2)
     const leader = byRole ?? byTraffic ?? this.writer
     if (leader === undefined || !this.candidates.includes(leader)) return
@@ -119,7 +126,7 @@ export class Takeovers {
       rates: way === 'drift' ? RATES : undefined,
       until: now,
       // Without a sign of the successor, an early write may be redirected to the old leader, and block its client.
-      nextWrite: now + supply.timeout * (byRole ?? byTraffic ? 0.25 : random.between(0.5, 2)),
+      nextWrite: now + supply.timeout * ((byRole ?? byTraffic) ? 0.25 : random.between(0.5, 2)),
       writesLeft: random.int(1, 3),
     }
     if (!this.prolong(takeover)) return
@@ -135,7 +142,9 @@ export class Takeovers {
     const fronts = this.clients.listServers()
     const others = context.scope
       .othersOf(leader)
-      .filter((id) => context.scope.allowsLink(leader, id) && (fronts.includes(leader) || !fronts.includes(id)))
+      .filter(
+        (id) => context.scope.allowsLink(leader, id) && (fronts.includes(leader) || !fronts.includes(id)),
+      )
     const peers = random.shuffle(others.filter((id) => this.candidates.includes(id)))
     const friends = peers.slice(0, random.chance(0.7) ? 0 : Math.max(0, (peers.length >> 1) - 1))
     const rest = others.filter((id) => !friends.includes(id))

@@ -120,7 +120,10 @@ export function variant(scenario: Scenario, replacement: Replacement): Scenario 
     validateScenarioOptions(parts, 'variant', { name: true, summary: true })
     const listed = sometimes && { sometimes: sometimes.map(makeGoalRequired) }
     const whole = addDefaultChecks(
-      selectConformanceRules(addImpliedChecks(normalizeFaultOptions({ ...parts, ...listed })), 'variant.conformance'),
+      selectConformanceRules(
+        addImpliedChecks(normalizeFaultOptions({ ...parts, ...listed })),
+        'variant.conformance',
+      ),
     )
     return {
       ...whole,

@@ -68,6 +68,8 @@ export interface CampaignResult {
   unknownFields?: readonly string[]
   /** The gaps that a single run or a probe has shown. @internal */
   gaps?: readonly Gap[]
+  /** For some states, what to change if no run reaches them. @internal */
+  stateAdvice?: Readonly<Record<string, string>>
   /** The entries of the scenario option `untested`. @internal */
   untested?: readonly string[]
   /** Warnings about checks, from any run and from testing the checks with altered data. @internal */
@@ -197,7 +199,8 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   if (summary.typeFilters) result.typeFilters = addTypeFilters(result.typeFilters, summary.typeFilters)
   if (summary.tried) result.tried = addExtraFaultCounts(result.tried, summary.tried)
   if (summary.requestKinds) result.requestKinds = addRequestKinds(result.requestKinds, summary.requestKinds)
-  if (summary.keySituations) result.keySituations = addKeySituations(result.keySituations, summary.keySituations)
+  if (summary.keySituations)
+    result.keySituations = addKeySituations(result.keySituations, summary.keySituations)
   if (summary.unknownCommand) result.unknownCommand ??= summary.unknownCommand
   if (summary.silenced) result.silenced++
   if (summary.software) result.software = { ...result.software, ...summary.software }

@@ -41,7 +41,7 @@ const findUnreachedStates = (result: CampaignResult): Gap[] =>
     .map((state) => ({
       code: 'unreached-state',
       subject: state,
-      message: `none of ${formatCount(result.runs, 'run')} reached the state "${state}". ${adviseOnDefaultGoal(state) ?? STATE_ADVICE}`,
+      message: `none of ${formatCount(result.runs, 'run')} reached the state "${state}". ${result.stateAdvice?.[state] ?? adviseOnDefaultGoal(state) ?? STATE_ADVICE}`,
     }))
 
 /** At least one in this many seeds must not be discarded by `sim.assume`. */

@@ -99,7 +99,9 @@ export class CampaignSeeds implements CampaignRecords {
 
   /** Estimates the final number of seeds from the runs so far. Returns undefined if only the time budget limits it. */
   estimateSeeds(result: CampaignResult): number | undefined {
-    return this.grows ? Math.max(this.count, estimateDefaultSeeds(result, this.job.seedBudget)) : this.requested
+    return this.grows
+      ? Math.max(this.count, estimateDefaultSeeds(result, this.job.seedBudget))
+      : this.requested
   }
 
   /** Whether the campaign must stop starting new seeds. */

@@ -5,7 +5,13 @@ import type { CampaignJob } from './job.js'
 import { DEFAULT_SEEDS } from './declared-options.js'
 
 /** Returns the total number of seeds for a sharded campaign with `seeds: 'auto'`. Every shard estimates it from the same initial runs. */
-export async function estimateTotalSeeds({ code, executor, from, signal, seedBudget }: CampaignJob): Promise<number> {
+export async function estimateTotalSeeds({
+  code,
+  executor,
+  from,
+  signal,
+  seedBudget,
+}: CampaignJob): Promise<number> {
   // The shard that owns a seed reports its failure.
   const sample = await campaignRuns(code.scenario, {
     from,

@@ -22,7 +22,11 @@ export function formatSearchDepth(job: RunJob, result: CampaignResult, wallMs: n
       ? `${more}; rare bugs take thousands of seeds`
       : `${more}, or a plain nemesis() for more faults`
   const reached = describeKeySituations(result)
-  return [...(reached ? [`${formatLabel('reached')}${reached}`] : []), `${formatLabel('depth')}${describeSearchDepth(result)}`, `${formatLabel('deeper')}${advice}`]
+  return [
+    ...(reached ? [`${formatLabel('reached')}${reached}`] : []),
+    `${formatLabel('depth')}${describeSearchDepth(result)}`,
+    `${formatLabel('deeper')}${advice}`,
+  ]
 }
 
 /** Returns the output of `--lines`. */
