@@ -1,6 +1,6 @@
 import type { Check, NodeView, RunView } from 'seedbed'
 import { readingInvariant, reportedLast } from 'seedbed/protocols/view'
-import { serverOn, serversOf, suggestField } from './server-on.js'
+import { isUserServer, serverOn, serversOf, suggestField } from './server-on.js'
 import {
   entryAt,
   lastIndexOf,
@@ -74,8 +74,9 @@ class Commits {
     if (role === 'leader') this.ledTerms.add(server.currentTerm)
     const last = Math.min(commitIndex, lastIndexOf(log))
     if (last <= this.commits.length) return NO_COMMITS
-    // A server may change its voters in the event that commits the change. A follower does not know which voters its leader has counted.
-    const known = role === 'leader' ? [this.replicas.get(node)!] : [...this.replicas.values()]
+    // A user's server may change its voters in the event that commits the change. A follower does not know which voters its leader has counted.
+    const own = isUserServer(server) ? [this.replicas.get(node)!] : []
+    const known = role === 'leader' ? own : [...this.replicas.values()]
     const configurations = [server.configuration, ...known.flatMap((one) => one.configuration ?? [])]
     const fresh: Commit[] = []
     for (let index = this.commits.length + 1; index <= last; index++) {

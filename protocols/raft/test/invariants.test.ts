@@ -45,6 +45,10 @@ class Servers {
     return this.look(id)
   }
 
+  send(from: string, body: unknown): void {
+    this.monitor.sent!({ from, to: 'n3', kind: 'message', body })
+  }
+
   look(id: string): Finding {
     return this.monitor.changed!(this.node(id) as NodeView)
   }
@@ -71,6 +75,8 @@ function state() {
     lastApplied: 0,
     log: { entries: [] as LogEntry[], snapshotIndex: 0, snapshotTerm: 0 },
     durableIndex: Infinity,
+    durableTerm: undefined as number | undefined,
+    configuration: undefined as RaftView['configuration'],
     leaderId: null as string | null,
     hearsLeader: false,
   }
@@ -282,10 +288,61 @@ describe('Raft invariants', () => {
 
   it('term-monotone reports a lower term after a restart, but lets a crash lose the last write', () => {
     const servers = new Servers(termMonotone)
-    servers.set('n1', { currentTerm: 4 })
-    servers.set('n1', { currentTerm: 5 })
+    servers.look('n1')
+    for (const term of [4, 5]) {
+      servers.send('n1', { term })
+      servers.set('n1', { currentTerm: term })
+    }
     expect(servers.restart('n1', { currentTerm: 4 })).toBeUndefined()
-    expect(servers.restart('n1', { currentTerm: 3 })).toMatch(/in term 3 after a restart/)
+    expect(servers.restart('n1', { currentTerm: 3 })).toMatch(/in term 3 after a restart.* add durableTerm/)
+  })
+
+  it.each([
+    ['a message without the term', { type: 'busy', to: 'n2' }, undefined, false],
+    ['a message of the earlier term', { term: 1, index: 2 }, undefined, false],
+    ['a nested term', { vote: { t: 2 } }, undefined, true],
+    ['encoded data', new Uint8Array(4), undefined, true],
+    ['encoded data, with an earlier durableTerm', new Uint8Array(4), 1, false],
+    ['no message, with that durableTerm', undefined, 2, true],
+    ['the term, with an earlier durableTerm', { term: 2 }, 1, true],
+  ])('term-monotone decides whether a term must survive after %s', (_, body, durableTerm, mustSurvive) => {
+    const servers = new Servers(termMonotone)
+    servers.look('n1')
+    servers.send('n1', body)
+    servers.set('n1', { currentTerm: 2, durableTerm })
+    servers.look('n1')
+    expect(servers.restart('n1') !== undefined).toBe(mustSurvive)
+  })
+
+  describe('committed-on-quorum', () => {
+    const log = { entries: [{ index: 1, term: 1, command: null }], snapshotIndex: 0, snapshotTerm: 0 }
+    const committed = { log, commitIndex: 1 }
+
+    it("counts a follower's commit, but not that of an initial entry", () => {
+      expect(new Servers(committedOnQuorum).set('n2', committed)).toBeUndefined()
+      const servers = new Servers(committedOnQuorum)
+      servers.set('n1', { role: 'leader' })
+      expect(servers.set('n2', committed)).toMatch(
+        /only 1 of 3 servers\. If not all servers vote, add configuration/,
+      )
+    })
+
+    it('accepts the voters from before the event, but no earlier ones', () => {
+      const change = { ...committed, configuration: { voters: ['n1', 'n2'] } }
+      const [atCommit, earlier] = [new Servers(committedOnQuorum), new Servers(committedOnQuorum)]
+      for (const servers of [atCommit, earlier])
+        servers.set('n1', { role: 'leader', configuration: { voters: ['n1'] } })
+      expect(atCommit.set('n1', change)).toBeUndefined()
+      earlier.set('n1', { configuration: change.configuration })
+      expect(earlier.set('n1', change)).toMatch(/only 1 of 2 servers$/)
+    })
+
+    it.each([0, 1])('counts a member without a view only if it has sent messages: %i', (sentMessages) => {
+      const servers = new Servers(committedOnQuorum)
+      Object.assign(servers.nodes[1], { process: null, sentMessages })
+      servers.look('n2')
+      expect(servers.set('n1', { role: 'leader', ...committed }) === undefined).toBe(sentMessages > 0)
+    })
   })
 
   it('steady-leader reports an election only while a majority hears from the leader', () => {

@@ -3,6 +3,7 @@ import type { Operation } from '../../checks/history/index.js'
 import { showsLeaderRole } from '../../engine/kernel/member-state.js'
 import type { SimNode } from '../../engine/kernel/sim-node.js'
 import type { SimulatedDisk } from '../../engine/storage/index.js'
+import type { RunComponents } from './recovery-phase.js'
 
 /** How often each situation has occurred. One is absent if nothing has shown that the scenario allows it. @internal */
 export interface KeySituations {
@@ -73,8 +74,10 @@ export class SituationCounter {
     }
   }
 
-  /** @param faults - the periods of the faults that had an effect, ms, by their start */
-  end(history: readonly Operation[], faults: readonly FaultPeriod[]): KeySituations {
+  /** @param begun - the time at which the plan began, ms */
+  end({ history: recorder, injector, parts }: RunComponents, begun = 0): KeySituations {
+    const history = recorder.operations()
+    const faults = injector.listPeriods(begun + parts.duration)
     const { leaderChanges, deposedRequests, lossyRestarts } = this
     const has = (kind: string): boolean => faults.some((fault) => fault.kind === kind)
     const mayDepose = this.latest !== undefined && (has('partition') || has('crash'))
@@ -111,6 +114,7 @@ function countOverlaps(history: readonly Operation[], faults: readonly FaultPeri
 
 export function addKeySituations(sum: KeySituations | undefined, added: KeySituations): KeySituations {
   const all: Record<string, number> = { ...sum }
-  for (const [name, count] of Object.entries(added)) all[name] = (all[name] ?? 0) + count
+  for (const [name, count] of Object.entries(added) as [string, number][])
+    all[name] = (all[name] ?? 0) + count
   return all
 }

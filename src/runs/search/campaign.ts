@@ -238,7 +238,9 @@ export async function campaignRuns(scenario: Scenario, options: CampaignOptions)
 function addScenarioInfo(result: CampaignResult, parts: ScenarioOptions): void {
   const ignored = [...listStoryWarnings(parts), ...listUnusedClusterOptions(parts, result)]
   if (ignored.length > 0) result.doubts = [...ignored, ...(result.doubts ?? [])]
-  const advised = (parts.sometimes ?? []).flatMap(({ name, advice }) => (advice ? [[name, advice]] : []))
+  const advised = (parts.sometimes ?? []).flatMap(({ name, advice }) =>
+    advice ? [[name, advice] as const] : [],
+  )
   if (advised.length > 0) result.stateAdvice = Object.fromEntries(advised)
   if (parts.untested?.length) result.untested = parts.untested
   const replacing = findCustomLivenessCheck(parts)
