@@ -158,7 +158,7 @@ simTest('further', store, { seeds: 1, furtherFaults: 1 }, (sim) => sim.ask('c1',
 `,
   )
   const { code, text } = await project.shell('node_modules/.bin/vitest run')
-  expect(text).toMatch(/"store": no violation in 25 runs · \d+ s simulated · [\d,]+ faults · \d+ % ops ok/)
+  expect(text).toMatch(/"store": no violation in 25 runs · \d+ s simulated · \d+ % ops ok.*\n {2}reached .*ops during a fault/)
   expect(text).toMatch(/"lucky": no violation in \d+ runs \(\d+ more discarded\)/)
   expect(text).toMatch(/"lucky": no run has reached:\n +server.ts:10-11 +this.value = null\n/)
   expect(text).toMatch(/"further": no violation in 1 run .* \d+ further faults/)

@@ -74,3 +74,16 @@ test.each([
     }
   },
 )
+
+test('checks see a member that has exposed itself, before its start function returns', async () => {
+  const leaders = (exposes) =>
+    cluster(async ({ expose }) => {
+      const state = { role: 'leader', term: 1 }
+      if (exposes) expose(state)
+      await new Promise((resolve) => setTimeout(resolve, 100))
+      return state
+    })
+  const findTime = async (exposes) => (await play(leaders(exposes), [], { checks: [electionSafety] })).violations[0].at
+  expect(await findTime(true)).toBeLessThan(100)
+  expect(await findTime(false)).toBeGreaterThanOrEqual(100)
+})

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import { callers, kvWorkload, scenario, services } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { formatPassSummary } from '../../../src/tools/campaign/pass-line.js'
+import { estimateDefaultSeeds, getTestBudget } from '../../../src/runs/search/work.js'
 
 const answersOneIn = (every: number) =>
   scenario({
@@ -42,13 +43,27 @@ it('a passing campaign warns about a request type that never succeeds', async ()
 it('the summary of a passing campaign with faults says how to search deeper, and how long that takes', async () => {
   const { result } = await judgeCampaign(answersOneIn(2), { seeds: 20 })
   const lineWith = (fields: object) =>
-    formatPassSummary({ result: { ...result, virtualMs: 660_000, ...fields }, wallMs: 2_000 })
+    formatPassSummary({ result: { ...result, keySituations: {}, virtualMs: 660_000, ...fields }, wallMs: 2_000 })
   const faults = { crash: { injected: 500, effective: 412 } }
   expect(lineWith({ faults })).toMatch(
     /^no violation in 20 runs · 11 min simulated · 412 faults · \d\d % ops ok · deeper: SEEDBED_SEEDS=600, about 60 s$/,
   )
   expect(lineWith({ faults, runs: 1_000 })).toMatch(/deeper: SEEDBED_SEEDS=6000, about 12 s$/)
+  expect(lineWith({ faults, keySituations: { operationsInFaults: 1_200, leaderChanges: 1, deposedRequests: 0 } })).toMatch(
+    /simulated · \d\d % ops ok · deeper.*\n {2}reached 1 change of leader · 0 requests to a deposed leader · 1,200 ops during a fault$/,
+  )
   expect(lineWith({ faults: {} })).not.toContain('deeper')
   const tried = { steps: 40, listed: 990, singles: 853, pairs: 2_000 }
   expect(lineWith({ faults, tried })).toMatch(/ · 853 of 990 further faults, 2,000 pairs · \d+ % ops ok$/)
+})
+
+it.each([
+  ['cheap runs', 10, false, {}, 1_000],
+  ['runs of a ready protocol', 1_500, false, { leaderChanges: 3 }, 500],
+  ['the same runs in a cluster', 1_500, true, {}, 140],
+  ['costly runs', 100_000, false, {}, 100],
+  ['runs that miss a key situation', 1_500, false, { leaderChanges: 3, deposedRequests: 0 }, 1_000],
+])('the budget of simTest gives %s their number of seeds', (_, events, isCluster, keySituations, seeds) => {
+  const first = { runs: 100, events: 100 * events, keySituations }
+  expect(estimateDefaultSeeds(first, getTestBudget(isCluster))).toBe(seeds)
 })
