@@ -158,7 +158,9 @@ simTest('further', store, { seeds: 1, furtherFaults: 1 }, (sim) => sim.ask('c1',
 `,
   )
   const { code, text } = await project.shell('node_modules/.bin/vitest run')
-  expect(text).toMatch(/"store": no violation in 25 runs · \d+ s simulated · \d+ % ops ok.*\n {2}reached .*ops during a fault/)
+  expect(text).toMatch(
+    /"store": no violation in 25 runs · \d+ s simulated · \d+ % ops ok.*\n {2}reached .*ops during a fault/,
+  )
   expect(text).toMatch(/"lucky": no violation in \d+ runs \(\d+ more discarded\)/)
   expect(text).toMatch(/"lucky": no run has reached:\n +server.ts:10-11 +this.value = null\n/)
   expect(text).toMatch(/"further": no violation in 1 run .* \d+ further faults/)
@@ -166,4 +168,23 @@ simTest('further', store, { seeds: 1, furtherFaults: 1 }, (sim) => sim.ask('c1',
   expect((await seedbed('run store.ts --seeds 5 --lines')).text).toMatch(
     /lines +no run has reached:\n +server.ts:10-11/,
   )
+})
+
+it('--plant and --lines work for a cluster with a server beside it', async () => {
+  project.write(
+    'counter.mjs',
+    'export let value = 0\nsetInterval(() => {\n  if (value < 3) value += 1\n  if (value > 9) value = 0\n}, 100)\n',
+  )
+  project.write(
+    'counted.ts',
+    `import { ensure, scenario } from 'seedbed'
+import { kubernetes } from 'seedbed/kubernetes'
+import { cluster } from 'seedbed/node'
+const servers = cluster('./counter.mjs', { count: 1, view: ({ value }) => ({ value }), beside: { api: kubernetes() } })
+const checks = [ensure('at-most-3', ({ n1 }) => !(n1.view?.value > 3))]
+export default scenario({ name: 'counted', servers, duration: 1000, checks, untested: ['unreached-server:n1', 'unreached-server:api'] })
+`,
+  )
+  expect((await seedbed('mutants counted.ts --plant --runs 1 --workers 1')).text).toMatch(/ [1-9] caught/)
+  expect((await seedbed('run counted.ts --seeds 2 --lines')).text).toMatch(/counter.mjs:4 +value = 0/)
 })

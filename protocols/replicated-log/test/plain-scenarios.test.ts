@@ -19,7 +19,8 @@ const plain = (options: Partial<RaftOptions> = {}, more: Partial<ScenarioOptions
   })
 
 const operated = { clients: { count: 2, process: logClient(), workload: withOperator(kvWorkload()) } }
-const namesOf = (of: { options(parameters: {}): ScenarioOptions }) => of.options({}).checks.map(({ name }) => name)
+const namesOf = (of: { options(parameters: {}): ScenarioOptions }) =>
+  of.options({}).checks.map(({ name }) => name)
 
 it('a scenario with raftInvariants gets the guarantees of its options, and no conformance rule', () => {
   expect(namesOf(plain())).toEqual(
@@ -43,7 +44,13 @@ it('a scenario gets no further checks if it selects its own, turns them off, or 
 it('an implied check finds a state machine that is not deterministic, but not in a plan of 1.x', async () => {
   const diverging = () => {
     let machines = 0
-    const stateMachine = () => Object.assign(kv(), { snapshot: ((n) => () => n)(machines++) })
+    const stateMachine = () =>
+      Object.assign(kv(), {
+        snapshot: (
+          (n) => () =>
+            n
+        )(machines++),
+      })
     return plain({ stateMachine }, { duration: 500 })
   }
   const plan = { faults: [], operations: [] }
@@ -73,36 +80,46 @@ it('a takeover finds a stale read, counts its situations, and replays from its p
 })
 
 it('withOperator rejects servers and clients that cannot take part', () => {
-  expect(() => plain({}, { ...operated, servers: { count: 3, process: class Own {} } })).toThrow(/raft\(\) or multiPaxos/)
-  expect(() => plain({}, { clients: { ...operated.clients, process: class Own {} } })).toThrow(/raftClient\(\)/)
+  expect(() => plain({}, { ...operated, servers: { count: 3, process: class Own {} } })).toThrow(
+    /raft\(\) or multiPaxos/,
+  )
+  expect(() => plain({}, { clients: { ...operated.clients, process: class Own {} } })).toThrow(
+    /raftClient\(\)/,
+  )
 })
 
-it('withOperator changes the members of Raft and Multi-Paxos, and transfers the leadership', { tags: ['long'] }, async () => {
-  const servers = { count: 3, process: multiPaxos({ stateMachine: kv }) }
-  const cases = [
-    [plain({}, operated), ['transferLeadership']],
-    [plain({ membership: 'single' }, operated), ['changeMembership', 'transferLeadership']],
-    [plain({}, { ...operated, servers, checks: multiPaxosInvariants() }), ['changeMembership']],
-  ] as const
-  for (const [subject, commands] of cases) {
-    const done = new Set<string | undefined>()
-    for (let seed = 0; seed < 5; seed++) {
-      const { verdict, history } = await run(subject, { seed })
-      expect(verdict).toBe('pass')
-      for (const { operatorCommand, output } of history) if (operatorCommand && output) done.add(operatorCommand)
+it(
+  'withOperator changes the members of Raft and Multi-Paxos, and transfers the leadership',
+  { tags: ['long'] },
+  async () => {
+    const servers = { count: 3, process: multiPaxos({ stateMachine: kv }) }
+    const cases = [
+      [plain({}, operated), ['transferLeadership']],
+      [plain({ membership: 'single' }, operated), ['changeMembership', 'transferLeadership']],
+      [plain({}, { ...operated, servers, checks: multiPaxosInvariants() }), ['changeMembership']],
+    ] as const
+    for (const [subject, commands] of cases) {
+      const done = new Set<string | undefined>()
+      for (let seed = 0; seed < 5; seed++) {
+        const { verdict, history } = await run(subject, { seed })
+        expect(verdict).toBe('pass')
+        for (const { operatorCommand, output } of history)
+          if (operatorCommand && output) done.add(operatorCommand)
+      }
+      expect([...done].sort()).toEqual(commands)
     }
-    expect([...done].sort()).toEqual(commands)
-  }
-})
+  },
+)
 
-it('an option that no run exercises is a gap', { tags: ['long'] }, async () => {
-  const options = { seeds: 5, shrink: 0, workers: 1 }
+it('an option adds a state that a campaign must reach', async () => {
   const short = { duration: 600, faults: [] }
-  const { verdict, reasons } = await judgeCampaign(plain({ membership: 'joint' }, short), options)
-  expect(verdict).toBe('undecided')
-  expect(reasons[0].message).toMatch(/"a change of members"\. Wrap the workload in withOperator/)
-  const exercised = plain({ membership: 'joint' }, { ...short, ...operated })
-  expect((await judgeCampaign(exercised, options)).verdict).toBe('pass')
+  const [idle, exercised] = [short, { ...short, ...operated }].map((more) =>
+    plain({ membership: 'joint' }, more),
+  )
+  const goal = 'a change of members'
+  expect(idle.options({}).sometimes!.find(({ name }) => name === goal)!.advice).toMatch(/withOperator/)
+  expect((await run(idle, { seed: 1 })).reached).not.toContain(goal)
+  expect((await run(exercised, { seed: 1 })).reached).toContain(goal)
 })
 
 it.each([

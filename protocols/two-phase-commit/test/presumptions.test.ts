@@ -1,5 +1,12 @@
-import { commitCost, Records, type BranchWork } from 'seedbed/protocols/atomic-commit'
-import { twoPhaseCommit } from 'seedbed/protocols/two-phase-commit'
+import { at, run, scenario, workloadOf } from 'seedbed'
+import {
+  commitCost,
+  commitInvariants,
+  Records,
+  transactionClient,
+  type BranchWork,
+} from 'seedbed/protocols/atomic-commit'
+import { TwoPhaseCoordinator, twoPhaseCommit } from 'seedbed/protocols/two-phase-commit'
 import { describe, expect, it } from 'vitest'
 
 const resource = () => new Records()
@@ -56,4 +63,25 @@ describe('read-only votes in two-phase commit', () => {
     expect((await cost('nothing', read(3))).forcedWrites).toBe(1)
     expect((await cost('commit', read(3))).forcedWrites).toBe(2)
   })
+})
+
+it.each([
+  [900, ['abort-only-for-cause']],
+  [0, []],
+])('a needless abort counts only before the first fault, here at %i ms', async (ms, checks) => {
+  class Wasteful extends TwoPhaseCoordinator {
+    protected override commit(transaction: Parameters<TwoPhaseCoordinator['abort']>[0]) {
+      this.abort(transaction)
+    }
+  }
+  const wasteful = scenario({
+    name: 'wasteful',
+    servers: { count: 3, process: twoPhaseCommit({ resource }, { coordinator: Wasteful }) },
+    clients: { count: 1, process: transactionClient(), workload: workloadOf(() => branches(2, 1)) },
+    faults: [at(ms).crash('n3').lasting(10)],
+    duration: 1000,
+    checks: commitInvariants,
+    defaultChecks: false,
+  })
+  expect((await run(wasteful, { seed: 1 })).violations.map(({ check }) => check)).toEqual(checks)
 })

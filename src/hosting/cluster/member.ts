@@ -227,7 +227,7 @@ export class Member extends Program implements MemberContext {
       for (const deliver of this.#earlyCommands) this.loop.add('poll', deliver)
     } else if (
       !this.#hasStarted &&
-      this.exports === undefined &&
+      this.#instance === undefined &&
       (start !== undefined || this.effects.uptime() > 0)
     )
       this.#run.lacks(

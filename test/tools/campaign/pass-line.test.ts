@@ -28,13 +28,18 @@ it('a passing campaign reports its faults and success rate and untested entries'
 it('the summary of a passing campaign with faults says how to search deeper, and how long that takes', async () => {
   const { result } = await judgeCampaign(answersOneIn(2), { seeds: 20 })
   const lineWith = (fields: object) =>
-    formatPassSummary({ result: { ...result, keySituations: {}, virtualMs: 660_000, ...fields }, wallMs: 2_000 })
+    formatPassSummary({
+      result: { ...result, keySituations: {}, virtualMs: 660_000, ...fields },
+      wallMs: 2_000,
+    })
   const faults = { crash: { injected: 500, effective: 412 } }
   expect(lineWith({ faults })).toMatch(
     /^no violation in 20 runs · 11 min simulated · 412 faults · \d\d % ops ok · deeper: SEEDBED_SEEDS=600, about 60 s$/,
   )
   expect(lineWith({ faults, runs: 1_000 })).toMatch(/deeper: SEEDBED_SEEDS=6000, about 12 s$/)
-  expect(lineWith({ faults, keySituations: { operationsInFaults: 1_200, leaderChanges: 1, deposedRequests: 0 } })).toMatch(
+  expect(
+    lineWith({ faults, keySituations: { operationsInFaults: 1_200, leaderChanges: 1, deposedRequests: 0 } }),
+  ).toMatch(
     /simulated · \d\d % ops ok · deeper.*\n {2}reached 1 change of leader · 0 requests to a deposed leader · 1,200 ops during a fault$/,
   )
   expect(lineWith({ faults: {} })).not.toContain('deeper')
