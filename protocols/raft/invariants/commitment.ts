@@ -21,7 +21,7 @@ interface Commit extends Place {
   readonly configurations: readonly Voters[]
 }
 
-/** What the check knows about a server. */
+/** The last known state of a server. */
 interface Replica {
   readonly log: ObservedLog
   /** The configuration after its last event. */

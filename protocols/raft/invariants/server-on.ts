@@ -177,7 +177,7 @@ class UserServerView implements RaftView {
 
 export const isUserServer = (server: RaftView): boolean => server instanceof UserServerView
 
-/** For each optional part of the view: how to tell that it is missing, and which correct servers need it. */
+/** The optional parts of a view, each with a test for its absence and with advice. */
 const OPTIONAL_PARTS = {
   durableTerm: {
     isMissing: (server: RaftView) => server.durableTerm === undefined,

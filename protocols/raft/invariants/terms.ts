@@ -67,7 +67,7 @@ function findAnnouncedTerm(server: RaftView, { announced, sent }: Terms): number
   if (!isUserServer(server) || announced === currentTerm) return currentTerm
   if (durableTerm === undefined)
     return sent.some((body) => mayCarry(body, currentTerm)) ? currentTerm : announced
-  // A term that has left the server must be durable, whatever the view says.
+  // A sent term must be durable, even if `durableTerm` is lower.
   const isSent = sent.some((body) => (Object(body) as { term?: unknown }).term === currentTerm)
   return Math.max(announced, isSent ? currentTerm : Math.min(durableTerm, currentTerm))
 }

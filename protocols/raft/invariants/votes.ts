@@ -3,7 +3,7 @@ import { reportedLast } from 'seedbed/protocols/view'
 import type { RaftMessage } from '../messages.js'
 import { guarantee } from '../../common/kinds.js'
 
-/** The fields of the messages of Figure 2. Another field may turn a message into a pre-vote, which binds nobody. */
+/** The fields of the messages of Figure 2. Another field may turn a message into a pre-vote, which is not binding. */
 const KNOWN_FIELDS = new Set(
   'type term lastLogIndex lastLogTerm voteGranted transfer candidateId from to'.split(' '),
 )

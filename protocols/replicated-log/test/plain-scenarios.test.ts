@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { kvWorkload, linearizable, nemesis, run, scenario, type ScenarioOptions, variant } from 'seedbed'
+import { kvWorkload, linearizable, nemesis, run, scenario, type Scenario, type ScenarioOptions, variant } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { kv as kvModel } from 'seedbed/check'
 import { multiPaxos, multiPaxosInvariants } from 'seedbed/protocols/multi-paxos'
@@ -19,7 +19,7 @@ const plain = (options: Partial<RaftOptions> = {}, more: Partial<ScenarioOptions
   })
 
 const operated = { clients: { count: 2, process: logClient(), workload: withOperator(kvWorkload()) } }
-const namesOf = (of: { options(parameters: {}): ScenarioOptions }) =>
+const namesOf = (of: Pick<Scenario, 'options'>) =>
   of.options({}).checks.map(({ name }) => name)
 
 it('a scenario with raftInvariants gets the guarantees of its options, and no conformance rule', () => {

@@ -276,7 +276,7 @@ export interface Sometimes {
   readonly origin?: DefinitionSite
   /** Set by `sometimes`, to distinguish a coverage goal from a check. @internal */
   readonly isState?: true
-  /** What to change if no run reaches this coverage goal. @internal */
+  /** The advice for a campaign in which no run reaches this coverage goal. @internal */
   readonly advice?: string
   /** Whether seedbed added this coverage goal to the scenario by default. @internal */
   readonly isDefault?: true

@@ -231,7 +231,7 @@ export class LiveClients {
   private choose({ requests, repeatable }: LiveClient, wanted: RequestPreference): PooledRequest | undefined {
     const { read, areIndependent } = this.supply
     if (wanted === 'any' || read === undefined || !areIndependent) return requests.shift()
-    // An old leader may have cached only what it has served, so a takeover writes that again.
+    // An old leader may have cached only the keys that it has served, so a takeover writes these keys.
     const keepsFocus = wanted === 'read' || this.supply.hasTakeovers === true
     const free = wanted === 'read' ? repeatable : []
     const choices = [...free, ...requests.slice(0, REQUEST_LOOKAHEAD)]
