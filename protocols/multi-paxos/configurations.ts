@@ -90,6 +90,11 @@ export class Configurations {
     return true
   }
 
+  /** Adopts the configurations of a server that has applied more slots, and keeps the earlier ones. */
+  extend({ list }: Configurations): void {
+    this.list = [...this.list.filter(({ from }) => from < list[0].from), ...list]
+  }
+
   /** Deletes configurations that only slots before this one need. */
   forget(slot: number): void {
     const first = this.list.findLastIndex(({ from }) => from <= slot + 1)

@@ -54,6 +54,8 @@ export interface MultiPaxosView {
   readonly snapshotSlot: number
   readonly lastApplied: number
   readonly learned: ReadonlyMap<number, Value>
+  readonly configurations?: Configurations
+  readonly sessions?: { of(client: string): { readonly serial: number } | undefined }
 }
 
 /** Returns the server on a node while it runs. */
@@ -149,20 +151,35 @@ class AcceptorTracker {
   private readonly window: number
   private known = 0
   private readonly serials = new Map<string, number>()
+  private readonly nodes: readonly string[]
+  /** The slots whose acceptors and votes the checks may have missed. */
+  readonly skipped = new Set<number>()
 
   constructor(run: RunView, { quorum = majority, members = Infinity, window = 8 }: ElectorateOptions) {
     const servers = run.nodes.filter(({ role }) => role === 'server').map(({ id }) => id)
     this.configurations = new Configurations(servers.slice(0, members))
+    this.nodes = run.nodes.map(({ id }) => id)
     this.enough = quorum
     this.window = window
   }
 
   /** Processes the values that this server has newly learned. A membership change counts as soon as any server learns it. */
   update(node: NodeView): void {
+    const server = serverOn(node)
+    if (server !== null && server.snapshotSlot > this.known) this.skipTo(server)
     this.learned.each(node, (slot, value) => {
       if (slot === this.known + 1) this.takeUp(slot, value)
       return undefined
     })
+  }
+
+  /** A slow server can replace values by a snapshot before any check has read them. Only its own state then shows the changes among them. */
+  private skipTo({ lastApplied, configurations, sessions }: MultiPaxosView): void {
+    if (configurations === undefined) return
+    for (let slot = this.known + 1; slot <= lastApplied; slot++) this.skipped.add(slot)
+    this.known = lastApplied
+    this.configurations.extend(configurations)
+    for (const id of this.nodes) this.serials.set(id, sessions?.of(id)?.serial ?? 0)
   }
 
   /** Returns how many of the voters are acceptors of that slot. */
@@ -178,7 +195,7 @@ class AcceptorTracker {
   }
 
   chooses(slot: number, voters: ReadonlySet<string>): boolean {
-    return this.votersIn(slot, voters) >= this.enoughIn(slot)
+    return !this.skipped.has(slot) && this.votersIn(slot, voters) >= this.enoughIn(slot)
   }
 
   private takeUp(slot: number, value: Value): void {
@@ -207,6 +224,7 @@ export function learnedIsChosen(options: ElectorateOptions = {}): Check {
         electorate.update(node)
         for (const vote of votes.update(node).cast) box.add(node.id, vote)
         return values.each(node, (slot, value) => {
+          if (electorate.skipped.has(slot)) return undefined
           const tallies = box.talliesIn(slot).filter((tally) => isSameValue(tally.value, value))
           if (tallies.some(({ voters }) => electorate.chooses(slot, voters))) return undefined
           const most = Math.max(0, ...tallies.map(({ voters }) => electorate.votersIn(slot, voters)))

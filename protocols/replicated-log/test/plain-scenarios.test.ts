@@ -131,3 +131,18 @@ it.each([
   const { result } = await judgeCampaign(variant(plain(), { server }), { seeds: 200, shrink: 0, workers: 1 })
   expect(result.failures[0].violations.map((one) => one.check)).toContain(check)
 })
+
+it('the checks of Multi-Paxos follow a change that a slow server has at once replaced by a snapshot', async () => {
+  const slow = plain({}, { servers: { count: 3, process: multiPaxos({ stateMachine: kv }) }, checks: multiPaxosInvariants() })
+  const change = (id: number, add: string, remove: string[]) => ({
+    id,
+    client: `c${id}`,
+    at: 200 * id,
+    input: { f: 'changeMembership', add: [add], remove },
+  })
+  const operations = [change(1, 'n2', ['n3', 'n1']), change(2, 'n3', ['n1', 'n2'])]
+  const faults = [{ at: 200, fault: 'slow' as const, node: 'n2', by: 5 }]
+  const { violations, history } = await run(slow, { seed: 1, plan: { faults, operations, duration: 700, calm: true } })
+  expect(violations).toEqual([])
+  expect(history.slice(0, 2).map(({ output }) => output)).toEqual([true, true])
+})
