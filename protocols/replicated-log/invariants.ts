@@ -216,9 +216,12 @@ function createReplicaCheck(budget: number): Check {
       const gap =
         before?.incarnation === incarnation ? Math.abs(appliedIndex - before.appliedIndex) : Infinity
       if (gap <= (maySkip ? (before?.skipped ?? 0) : 0)) return
-      const state = encodeSnapshot([stateMachine.snapshot(), sessions.snapshot()])
-      looked.set(id, { incarnation, appliedIndex, skipped: Math.floor(state.length / budget) })
+      const content = [stateMachine.snapshot(), sessions.snapshot()]
       const other = states.get(appliedIndex)
+      // Encoding costs several times as much as plain JSON, which is enough to recognise an equal plain state.
+      const isEqual = other !== undefined && toPlainJson(content) === other.state
+      const state = isEqual ? other.state : encodeSnapshot(content)
+      looked.set(id, { incarnation, appliedIndex, skipped: Math.floor(state.length / budget) })
       if (other === undefined) states.set(appliedIndex, { node: id, state })
       else if (!sameJsonText(other.state, state)) {
         return `${other.node} and ${id} have applied the log up to index ${appliedIndex}${formatFirstDifference(other.state, state)}, and are in states ${other.state} and ${state}`
@@ -234,6 +237,15 @@ function createReplicaCheck(budget: number): Check {
     })
   }
   return { name: 'replicas-agree', kind: 'guarantee', monitor }
+}
+
+/** Returns undefined for a value that JSON rejects, such as a bigint. */
+function toPlainJson(value: unknown): string | undefined {
+  try {
+    return JSON.stringify(value)
+  } catch {
+    return undefined
+  }
 }
 
 /** The safety properties of every replicated log, for any protocol. @public */

@@ -9,7 +9,7 @@ export type Fields<P = any> = Readonly<Record<string, ((process: P) => unknown) 
 export type Factory<P> = (new (env: any) => P) | ((env: any) => P)
 
 /** A registered symbol, so that the builds for `import` and `require` share it. */
-const FIELDS = Symbol.for('seedbed.fields')
+export const FIELDS = Symbol.for('seedbed.fields')
 
 /** Makes the same processes, each with the functions that return its fields. @public */
 export function seenAs<P extends object>(server: Factory<P>, fields: Fields<P>): ProcessFactory {

@@ -3,7 +3,7 @@ import { PASS, structureKey } from 'seedbed/check'
 import type { Role } from '../core/figure-2.js'
 import type { Check, NodeView, RunView } from 'seedbed'
 import { ProcessReader, readingMonitor } from 'seedbed/protocols/view'
-import { fieldsOf } from '../../view/process-reader.js'
+import { FIELDS } from '../../view/process-reader.js'
 import type { LogView, RaftView } from './raft-view.js'
 import { UserLogCopy } from './others-log.js'
 
@@ -211,10 +211,10 @@ const userServerViews = new WeakMap<NodeView, UserServerView>()
  * @internal
  */
 export function serverOn(node: NodeView): RaftView | null {
-  if (!isMember(node)) return null
+  // Every check calls this after every event, so it tests the fields directly.
+  if (node.role !== 'server' || node.isBeside === true) return null
   const process = node.process as RaftView | null
-  if (process === null || (process.log?.keepsEntries === true && fieldsOf(process) === undefined))
-    return process
+  if (process === null || (!(FIELDS in process) && process.log?.keepsEntries === true)) return process
   let server = userServerViews.get(node)
   if (server === undefined) userServerViews.set(node, (server = new UserServerView(node)))
   server.look()

@@ -39,7 +39,8 @@ export const termMonotone: Check = guarantee({
       changed(node: NodeView) {
         const server = serverOn(node)
         if (server === null) return undefined
-        hasUserServers ||= isUserServer(server)
+        const isOfUser = isUserServer(server)
+        hasUserServers ||= isOfUser
         const seen = terms.get(node.id)
         const { currentTerm } = server
         const restarted = seen.incarnation !== node.incarnation
@@ -49,8 +50,8 @@ export const termMonotone: Check = guarantee({
           return restarted ? message + suggestField(server, 'durableTerm') : message
         }
         if (restarted) Object.assign(seen, { incarnation: node.incarnation, announced: seen.written })
-        seen.written = restarted && !isUserServer(server) ? currentTerm : seen.announced
-        seen.announced = findAnnouncedTerm(server, seen)
+        seen.written = restarted && !isOfUser ? currentTerm : seen.announced
+        seen.announced = isOfUser ? findAnnouncedTerm(server, seen) : currentTerm
         seen.latest = currentTerm
         seen.sent.length = 0
         return undefined
@@ -64,7 +65,7 @@ const collect = ({ incarnation, sent }: Terms, body: unknown): unknown => incarn
 
 function findAnnouncedTerm(server: RaftView, { announced, sent }: Terms): number {
   const { currentTerm, durableTerm } = server
-  if (!isUserServer(server) || announced === currentTerm) return currentTerm
+  if (announced === currentTerm) return currentTerm
   if (durableTerm === undefined)
     return sent.some((body) => mayCarry(body, currentTerm)) ? currentTerm : announced
   // A sent term must be durable, even if `durableTerm` is lower.

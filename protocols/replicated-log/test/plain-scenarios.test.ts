@@ -1,5 +1,14 @@
 import { expect, it } from 'vitest'
-import { kvWorkload, linearizable, nemesis, run, scenario, type Scenario, type ScenarioOptions, variant } from 'seedbed'
+import {
+  kvWorkload,
+  linearizable,
+  nemesis,
+  run,
+  scenario,
+  type Scenario,
+  type ScenarioOptions,
+  variant,
+} from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { kv as kvModel } from 'seedbed/check'
 import { multiPaxos, multiPaxosInvariants } from 'seedbed/protocols/multi-paxos'
@@ -19,8 +28,7 @@ const plain = (options: Partial<RaftOptions> = {}, more: Partial<ScenarioOptions
   })
 
 const operated = { clients: { count: 2, process: logClient(), workload: withOperator(kvWorkload()) } }
-const namesOf = (of: Pick<Scenario, 'options'>) =>
-  of.options({}).checks.map(({ name }) => name)
+const namesOf = (of: Pick<Scenario, 'options'>) => of.options({}).checks.map(({ name }) => name)
 
 it('a scenario with raftInvariants gets the guarantees of its options, and no conformance rule', () => {
   expect(namesOf(plain())).toEqual(
@@ -133,7 +141,10 @@ it.each([
 })
 
 it('the checks of Multi-Paxos follow a change that a slow server has at once replaced by a snapshot', async () => {
-  const slow = plain({}, { servers: { count: 3, process: multiPaxos({ stateMachine: kv }) }, checks: multiPaxosInvariants() })
+  const slow = plain(
+    {},
+    { servers: { count: 3, process: multiPaxos({ stateMachine: kv }) }, checks: multiPaxosInvariants() },
+  )
   const change = (id: number, add: string, remove: string[]) => ({
     id,
     client: `c${id}`,
@@ -142,7 +153,10 @@ it('the checks of Multi-Paxos follow a change that a slow server has at once rep
   })
   const operations = [change(1, 'n2', ['n3', 'n1']), change(2, 'n3', ['n1', 'n2'])]
   const faults = [{ at: 200, fault: 'slow' as const, node: 'n2', by: 5 }]
-  const { violations, history } = await run(slow, { seed: 1, plan: { faults, operations, duration: 700, calm: true } })
+  const { violations, history } = await run(slow, {
+    seed: 1,
+    plan: { faults, operations, duration: 700, calm: true },
+  })
   expect(violations).toEqual([])
   expect(history.slice(0, 2).map(({ output }) => output)).toEqual([true, true])
 })
