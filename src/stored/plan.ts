@@ -13,6 +13,9 @@ export const SWITCHES_OF_1_X: readonly LegacySwitch[] = [
   'effects-outlast-faults',
   'probes-always-put',
   'only-listed-checks',
+  'errors-count-as-recovery',
+  'exits-allowed',
+  'lenient-setup',
 ]
 
 /** For each model from 1 on, the behaviour that the next model has replaced. */
@@ -44,6 +47,7 @@ export function upgradePlan(plan: Plan): Plan {
   const defaults = { ...others, ...(fileModel === 3 && { protectsRenames: true }) }
   const legacy = [
     ...SWITCHES_OF_1_X,
+    ...(plan.storyEnd === undefined ? [] : (['stories-ignore-faults'] as const)),
     ...listSwitches('storageModel', storageModel),
     ...listSwitches('fileModel', fileModel),
   ]

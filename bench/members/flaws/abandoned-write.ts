@@ -81,9 +81,10 @@ export const abandoned: FaultFlaw = {
     parameters: { fixed: false },
     build: ({ fixed }) => ({
       servers: cluster((member) => startReplica(member, fixed), {
+        mayFail: true,
         view: ({ replica, log }) => ({ role: replica.role, stored: log.entries.length }),
       }),
-      clients: callers(memberClient(), {
+      clients: callers(memberClient({ at: 'leader' }), {
         request: ({ client, n }) => ({ f: 'append', value: `${client}.${n}` }),
         requests: 20,
       }),

@@ -79,9 +79,9 @@ const leasesLast: Check = {
         if (kind === 'renewed') renewals.set(`${client} ${term}`, now)
         const renewed = renewals.get(`${client} ${term}`) ?? -Infinity
         const isEarly = kind === 'revoked' && now < renewed + TTL
-        return (
-          isEarly && `${id} revoked the lease of ${client} ${Math.round(now - renewed)} ms after its renewal`
-        )
+        return isEarly
+          ? `${id} revoked the lease of ${client} ${Math.round(now - renewed)} ms after its renewal`
+          : undefined
       },
     }
   },
@@ -94,10 +94,11 @@ export const revoked: FaultFlaw = {
     parameters: { fixed: false },
     build: ({ fixed }) => ({
       servers: cluster((member) => startLessor(member, fixed), {
+        mayFail: true,
         beside: createElector(),
         view: ({ getView }) => getView(),
       }),
-      clients: callers(memberClient({ timeout: 500 }), {
+      clients: callers(memberClient({ at: 'leader', timeout: 500 }), {
         request: ({ client }) => ({ f: 'put', client }),
         requests: 20,
       }),

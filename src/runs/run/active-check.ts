@@ -1,12 +1,25 @@
 import { isUnusableCheck, asInputError, UnusableCheck } from '../../checks/check/return-values.js'
-import { validateMonitor, REPORTING_HOOKS, describeUncalledMethods } from '../../checks/check/hooks.js'
+import { validateMonitor, REPORTING_HOOKS, rejectUncalledMethods } from '../../checks/check/hooks.js'
 import type { Check, Monitor, RunView, Sometimes, SometimesMonitor } from '../../checks/check/index.js'
-import { isAmbiguousString, TRUTHY_STRING_WARNING } from '../../checks/check/predicate.js'
 import { InputError, findThrowLocation, appendLocation } from '../../engine/input/index.js'
 import { formatThrown } from './violations.js'
 import type { DefinitionSite } from '../../checks/check/definition-site.js'
 import { type Gap } from '../../engine/input/gap.js'
 import { type CheckGap } from '../../checks/check/check.js'
+
+export type AnyActiveCheck = ActiveCheck<Monitor> | ActiveCheck<SometimesMonitor>
+
+/** A callback of a check's monitor. */
+export interface MonitorHook {
+  readonly watcher: AnyActiveCheck
+  /** Whether the hook detects a coverage goal (a `sometimes` state) rather than a violation. */
+  readonly isOfState: boolean
+  readonly call: (given?: unknown, kind?: string, data?: unknown) => unknown
+  /** Whether it has returned true, so that false can only mean a violation. */
+  hasHeld: boolean
+}
+
+export type HookName = (typeof REPORTING_HOOKS)[number] | 'waits'
 
 const NO_HOOK_MESSAGE =
   'has no hook in its monitor, so it cannot report a violation. Return a hook such as `changed` or `end`'
@@ -15,10 +28,6 @@ const NO_HOOK_MESSAGE =
 export class ActiveCheck<M extends Monitor | SometimesMonitor> {
   readonly name: string
   readonly monitor: M
-  /**
-   * The value with which a `sometimes` predicate held on its very first call. It is kept to warn about a string that is truthy by accident.
-   */
-  firstReturnValue: unknown
   private readonly origin: DefinitionSite | undefined
 
   /**
@@ -29,13 +38,14 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
   constructor(
     private readonly field: 'checks' | 'sometimes',
     private readonly given: (Check | Sometimes) & { monitor(run: RunView): M },
-    private readonly run: RunView,
+    run: RunView,
     listedAt: DefinitionSite | undefined,
   ) {
     this.name = given.name
     this.origin = given.origin ?? listedAt
     try {
       this.monitor = validateMonitor(given.monitor(run) as M)
+      rejectUncalledMethods(this.monitor, given)
     } catch (cause) {
       if (isUnusableCheck(cause)) throw this.toInputError(cause)
       const problem = appendLocation(
@@ -51,6 +61,10 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
     return (this.given as Check).recoversWithin !== undefined
   }
 
+  get isCheckedLast(): boolean {
+    return (this.given as Check).isCheckedLast === true
+  }
+
   /** Returns the user-facing error for a check's invalid return value. */
   toInputError(error: Error, when = ''): InputError {
     const placed = Object.assign(new UnusableCheck(error.message + when), { stack: error.stack })
@@ -59,11 +73,7 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
 
   /** Returns warnings about possible mistakes in the check. */
   warnings(): string[] {
-    return this.placed([
-      ...((this.monitor as Monitor).doubts?.() ?? []),
-      ...describeUncalledMethods(this.monitor),
-      ...(isAmbiguousString(this.firstReturnValue, this.run.nodes) ? [TRUTHY_STRING_WARNING] : []),
-    ])
+    return this.placed([...((this.monitor as Monitor).doubts?.() ?? [])])
   }
 
   /** Returns what the check could not test in this run. */

@@ -1,6 +1,7 @@
 import {
   toViolationMessage,
   interpretAsBoolean,
+  toBoolean,
   isUnusableCheck,
   interpretCheckResult,
 } from '../../checks/check/return-values.js'
@@ -34,32 +35,20 @@ import {
   createEndOfRunViolation,
 } from './violations.js'
 import { findAcceptedId } from '../../stored/accepted/former-ids.js'
-import type { RunOutcome } from './run-outcome.js'
 import type { RunResult } from './run-result.js'
 import { createWaitPredicate } from './wait-predicate.js'
-import { ActiveCheck } from './active-check.js'
+import { ActiveCheck, type AnyActiveCheck, type HookName, type MonitorHook } from './active-check.js'
 import type { DefinitionSite } from '../../checks/check/definition-site.js'
 import { formatLivenessHints } from './liveness-hints.js'
 import { LateFindings } from './late-findings.js'
 import { VacuousChecks } from './vacuous-checks.js'
 import type { RunStep } from '../../checks/check/check.js'
 import { type Gap, mergeGaps } from '../../engine/input/gap.js'
+import { DEFAULT_MESSAGES } from '../../checks/check/default-message.js'
+import { createSignals, type LivenessSignals } from './check-signals.js'
 
 /** Whether a check's callback is running. The test runner adapters read it to tell whether an assertion was made inside a check. */
 export const currentCheck = { isRunning: false }
-
-type AnyActiveCheck = ActiveCheck<Monitor> | ActiveCheck<SometimesMonitor>
-
-/** A callback of a check's monitor. */
-interface MonitorHook {
-  readonly watcher: AnyActiveCheck
-  /** Whether the hook detects a coverage goal (a `sometimes` state) rather than a violation. */
-  readonly isOfState: boolean
-  readonly call: (given?: unknown, kind?: string, data?: unknown) => unknown
-  calls: number
-}
-
-type HookName = (typeof REPORTING_HOOKS)[number] | 'waits'
 
 /** Runs all checks of one run. The first violation ends the run. */
 export class Monitors {
@@ -72,9 +61,9 @@ export class Monitors {
   readonly reached = new Set<string>()
   /** The coverage goals (`sometimes` states) that need not be reached, for example because they rely on optional `env.note` calls. */
   readonly optionalStates: string[] = []
-  /** What this run could not test. */
+  /** The gaps that this run alone proves. */
   readonly gaps: Gap[] = []
-  /** What this run has not exercised. It is a gap of the campaign if no other run exercises it. */
+  /** The gaps of this run that count only if all other runs have them too. */
   readonly idle: Gap[] = []
   /** Warnings about a run without a violation. */
   readonly runWarnings = new Set<string>()
@@ -82,8 +71,9 @@ export class Monitors {
   readonly setupWarnings = new Set<string>()
   /** The error of the first check that returned a value of the wrong type. The run then has no verdict. */
   unusable: InputError | undefined
-  overdue: RunOutcome['overdue']
+  readonly liveness: LivenessSignals = {}
   hasRequestThrown = false
+  private hasReachedLimit = false
   /** The trace of the run, to which the steps of late findings refer. */
   trace: { readonly length: number } | null = null
   private readonly late = new LateFindings()
@@ -125,7 +115,6 @@ export class Monitors {
     this.views = world.nodes.map((node) => new CurrentNodeView(node, () => world.now))
     this.versions = this.views.map(() => -1)
     const run = (this.run = { nodes: this.views, now: () => toMillis(world.now), fairPhase: undefined })
-    const overdue: RunView['overdue'] = (check, load) => void (this.overdue ??= { check, load })
     const currentStep = (): RunStep => ({
       at: toMillis(world.now),
       node: this.observed!.id,
@@ -134,14 +123,14 @@ export class Monitors {
     })
     const attribute: RunView['attribute'] = (finding, step = currentStep()) =>
       this.late.add(this.called!.watcher.name, finding, step)
-    Object.assign(run, { overdue, currentStep, attribute })
+    Object.assign(run, createSignals(this.liveness, this.reached), { currentStep, attribute })
     for (const check of checks) {
       const watcher = new ActiveCheck<Monitor>('checks', check, run, origin)
       const { monitor } = watcher
       this.checks.push(watcher)
       this.addHooks(watcher, false)
       const waits = createWaitPredicate(check, monitor, run)
-      if (waits) this.hooks.waits.push({ watcher, isOfState: false, call: waits, calls: 0 })
+      if (waits) this.hooks.waits.push({ watcher, isOfState: false, call: waits, hasHeld: false })
       if (monitor.operates) this.operating.push(monitor.operates.bind(monitor))
     }
     for (const state of sometimes) {
@@ -157,7 +146,7 @@ export class Monitors {
     for (const name of REPORTING_HOOKS) {
       const judge = watcher.monitor[name] as MonitorHook['call'] | undefined
       if (!judge) continue
-      const hook = { watcher, isOfState, call: judge.bind(watcher.monitor), calls: 0 }
+      const hook = { watcher, isOfState, call: judge.bind(watcher.monitor), hasHeld: false }
       this.hooks[name].push(hook)
       if (name === 'changed') this.hooks.wrote.push(hook)
     }
@@ -217,7 +206,6 @@ export class Monitors {
       try {
         currentCheck.isRunning = true
         this.called = hook
-        hook.calls++
         const answer = kind === undefined ? hook.call(given) : hook.call(given, kind, data)
         if (answer !== undefined) this.read(hook, answer, node)
       } catch (error) {
@@ -229,13 +217,12 @@ export class Monitors {
     this.world.turn.endLooking(acting)
   }
 
-  private read({ watcher, isOfState, calls }: MonitorHook, answer: unknown, node?: SimNode): void {
-    if (isOfState) {
-      if (!interpretAsBoolean(answer)) return
-      if (calls <= 1) watcher.firstReturnValue = answer
-      return this.reach(watcher.name)
-    }
-    const message = toViolationMessage(answer)
+  private read(hook: MonitorHook, answer: unknown, node?: SimNode): void {
+    const { watcher } = hook
+    if (hook.isOfState) return toBoolean(answer) ? this.reach(watcher.name) : undefined
+    hook.hasHeld ||= answer === true
+    const message =
+      answer === false && hook.hasHeld ? DEFAULT_MESSAGES.returnedFalse : toViolationMessage(answer)
     if (message === undefined) return
     const details = (watcher.monitor as Monitor).detailsOfFinding?.()
     const violation = { check: watcher.name, message, ...(details !== undefined && { details }) }
@@ -352,7 +339,13 @@ export class Monitors {
     for (const hook of end) if (hook.isOfState) this.callEndHook(hook, shared)
     if (this.violations.length > 0) return
     for (const hook of end)
-      if (!hook.isOfState) this.callEndHook(hook, hook.watcher.checksRecovery ? run : shared)
+      if (!hook.isOfState && !hook.watcher.isCheckedLast)
+        this.callEndHook(hook, hook.watcher.checksRecovery ? run : shared)
+  }
+
+  /** Calls the default `recovers` if `end` has left it out. */
+  endLastCheck(run: RunEnd): void {
+    for (const hook of this.hooks.end) if (hook.watcher.isCheckedLast) this.callEndHook(hook, run)
   }
 
   private callEndHook(hook: MonitorHook, run: RunEnd): void {
@@ -362,7 +355,7 @@ export class Monitors {
       this.called = hook
       const answer = hook.call(run)
       if (answer === undefined) return
-      if (hook.isOfState || answer === false) return this.read(hook, answer)
+      if (hook.isOfState) return this.read(hook, answer)
       const result = interpretCheckResult(answer as Parameters<typeof interpretCheckResult>[0])
       if (result.verdict === 'undecided') this.undecided.push(result.reason)
       this.vacuousChecks.add(watcher.name, result)
@@ -375,13 +368,19 @@ export class Monitors {
     }
   }
 
+  /** Makes the run undecided, because it has reached one of the scenario's `limits`. */
+  reachLimit(reason: string): void {
+    this.hasReachedLimit = true
+    this.undecided.push(reason)
+  }
+
   /** Returns the checks that had nothing to check, if the run would otherwise have passed. */
   vacuous(): Pick<RunResult, 'vacuousChecks' | 'idleReasons'> {
     return this.violations.length === 0 ? this.vacuousChecks.toFields(this.undecided) : {}
   }
 
   /** Returns the gaps and warnings of the run. After a violation, only the warnings that may explain it remain. */
-  collectGaps(): Pick<RunResult, 'doubts' | 'gaps' | 'idle'> {
+  collectGaps(): Pick<RunResult, 'doubts' | 'gaps' | 'idle' | 'hasReachedLimit'> {
     const ofSetup = [...this.setupWarnings]
     if (this.violations.length > 0) return ofSetup.length > 0 ? { doubts: ofSetup } : {}
     const { checks, states } = this
@@ -396,6 +395,7 @@ export class Monitors {
       ...(doubts.length > 0 && { doubts: [...new Set(doubts)] }),
       ...(gaps.length > 0 && { gaps }),
       ...(idle.length > 0 && { idle }),
+      ...(this.hasReachedLimit && { hasReachedLimit: true }),
     }
   }
 

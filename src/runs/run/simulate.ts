@@ -10,7 +10,7 @@ import type { Scenario, ScenarioOptions } from '../scenario/index.js'
 import { addExtraClients } from '../scenario/node-ids.js'
 import { type OptionsTransform, runBaselines } from './baselines.js'
 import { getHosting } from './hosting.js'
-import { type RerunOptions, retryIfOverdue } from './overdue-checks.js'
+import { type RerunOptions, retryIfOverdue, retryWhenIdle } from './overdue-checks.js'
 import { type RunOutcome, toRunResult } from './run-outcome.js'
 import { type Plan, withLegacy } from './plan.js'
 import { PlanRuns } from './plan-runs.js'
@@ -86,9 +86,11 @@ export async function simulate(
     // 2. The plan without load, because added requests can hide a violation. For most plans, this is the only attempt.
     let plain = await attempt({})
 
-    // 3. Overdue checks. A liveness check that has missed its deadline is tried with requests. If it then holds, it passes.
+    // 3. Overdue checks. A liveness check that has missed its deadline is tried with requests. If it then holds, it passes with `load: true`.
+    // Without that option, a check that was waiting when the faults ended must also hold in a run without any request after them.
     if (parts.clients)
-      plain = await retryIfOverdue(plain, attempt, runs, parts, getLoadOptions(parts, plan, 'during'))
+      plain = await retryIfOverdue(plain, attempt, runs, getLoadOptions(parts, plan, 'during'))
+    if (parts.clients && plan.probes !== false) plain = await retryWhenIdle(plain, attempt, runs, parts)
     outcome = runs.conclude(loaded === undefined ? plain : combineOutcomes(plain, loaded))
 
     // 4. Observers. `observe` and `steering` remember only the last simulation, so an earlier one that decided the result is repeated.
@@ -237,23 +239,18 @@ function markUnconfirmed(outcome: RunOutcome): RunOutcome {
   return { ...outcome, verdict: 'undecided', violations: [], undecided: [reason] }
 }
 
-/** The maximum time by which a plan with a long simulated outage may exceed the scenario's duration, ms. */
-const MAX_EXTRA_DURATION_MS = 2 * 3_600_000
-
 /**
- * Returns the scenario options with the plan's duration.
+ * Returns the scenario options with the plan's duration. It may exceed the scenario's, which may have been shortened since the plan was
+ * stored.
  *
- * @throws InputError if the duration of the plan is 0, or too long
+ * @throws InputError if the duration of the plan is not positive
  */
 export function withPlanDuration(
   parts: ScenarioOptions,
-  { duration, furtherFaults }: Plan,
+  { duration }: Plan,
   field = 'duration',
 ): ScenarioOptions {
   if (duration === undefined) return parts
-  const added = getHosting(parts).hasLongIncidents ? MAX_EXTRA_DURATION_MS : 0
-  const own = Math.max(parts.duration, (furtherFaults && parts.story?.replaced?.duration) ?? 0)
-  if (typeof duration === 'number' && duration > 0 && duration <= own + added) return { ...parts, duration }
-  const limit = `${added > 0 ? 'two hours more than ' : ''}the scenario's ${own}`
-  throw invalidValue(field, `a positive number of milliseconds, at most ${limit}`, duration)
+  if (typeof duration === 'number' && duration > 0 && duration < Infinity) return { ...parts, duration }
+  throw invalidValue(field, 'a positive number of milliseconds', duration)
 }

@@ -1,5 +1,5 @@
-import type { Check, Finding, Monitor, RunView } from '../../checks/check/index.js'
-import { validateMonitor } from '../../checks/check/hooks.js'
+import type { Check, Monitor, RunView } from '../../checks/check/index.js'
+import { rejectUncalledMethods, validateMonitor } from '../../checks/check/hooks.js'
 import type { ScenarioOptions } from './options.js'
 
 /** The separator between a check's name and its file in the list of skipped checks. */
@@ -63,14 +63,14 @@ export class DiskLayoutFilter {
   private monitor(check: Check, run: RunView): Monitor {
     const { name } = check
     const inner = validateMonitor(check.monitor(run))
+    rejectUncalledMethods(inner, check)
     /** Replays the first suppressed violation or error. It is reported after all if a server later opens one of the original files. */
-    let excused: (() => Finding) | undefined
+    let excused: (() => string) | undefined
     const ask = <T>(judge: () => T): T | undefined => {
       if (excused !== undefined) return undefined
       this.asking = name
       try {
         const finding = judge()
-        if (finding === false) return undefined
         if (typeof finding !== 'string' || finding === '' || !this.excuses(name)) return finding
         excused = () => finding
       } catch (error) {

@@ -1,5 +1,4 @@
-import { appendWarningCode, invalidValue } from '../../engine/input/index.js'
-import { listFaultSources } from '../../engine/faults/combine.js'
+import { invalidValue } from '../../engine/input/index.js'
 import { rejectIneffectiveNemesis } from '../../engine/faults/ignored-options.js'
 import { defaultFaultModel } from '../../engine/faults/index.js'
 import { getNamesForFaults } from './node-ids.js'
@@ -21,22 +20,4 @@ export function rejectIneffectiveOptions(parts: ScenarioOptions): void {
       `an integer from 1 to ${servers.count}, the number of servers`,
       servers.quorum,
     )
-}
-
-/**
- * Warns about hand-written faults that a story (scripted test) ignores. It keeps only the `setting` entries, which pin configuration
- * values.
- */
-export function listStoryWarnings({ story }: ScenarioOptions): string[] {
-  if (story?.handsOver !== false) return []
-  const kinds = listFaultSources(story.replaced?.faults).flatMap((one) =>
-    'fault' in one && one.fault !== 'setting' ? `"${one.fault}"` : [],
-  )
-  if (kinds.length === 0) return []
-  return [
-    appendWarningCode(
-      'story-ignores-faults',
-      `faults: the story runs without the scenario's hand-written ${[...new Set(kinds)].join(', ')}. Begin such a fault with sim.inject, let it follow with handOver, or remove it with variant`,
-    ),
-  ]
 }

@@ -18,7 +18,7 @@ export function addImpliedChecks(given: ScenarioOptions): ScenarioOptions {
     // A conformance rule stays on or off, as the option `conformance` has selected it.
     const { isImplied, writtenFor } = before.get(check.name) ?? { isImplied: true }
     if (!isImplied) return []
-    return copyCheck(check, { isImplied, keepsRecovers: true, ...(writtenFor && { writtenFor }) })
+    return copyCheck(check, { isImplied, sharesPhase: true, ...(writtenFor && { writtenFor }) })
   })
   return added.length === 0 ? own : { ...own, checks: [...own.checks, ...added] }
 }

@@ -1,4 +1,4 @@
-/** Applies the rules of a campaign to passing trials. A property is not told when fast-check finishes, so each rule applies at a fixed trial. */
+/** Applies the rules of a campaign to passing trials. A property cannot see the end of fast-check's test, so each rule applies at a fixed trial. */
 import { appendWarningCode } from '../../engine/input/index.js'
 import { type Gap, mergeGaps } from '../../engine/input/gap.js'
 import { warnOnce } from '../../engine/input/warn-once.js'
@@ -20,6 +20,7 @@ import { describeResult } from '../../runs/search/review-record.js'
 import { rejectIneffectiveOptions } from '../../runs/scenario/ignored-options.js'
 import { ReviewedRuns } from './reviewed-runs.js'
 import { applyGaps } from '../../runs/search/verdict.js'
+import { rejectUnusedClusterOptions } from '../../runs/search/unused-cluster-options.js'
 
 /** The trial statistics per scenario. Null after a failure, because the trials from shrinking would distort the coverage. */
 const reviews = new WeakMap<Scenario, TrialReview | null>()
@@ -86,7 +87,9 @@ class TrialReview {
 
   private async examine(): Promise<RunResult | undefined> {
     const { scenario, parameters } = this
-    rejectIneffectiveOptions(scenario.options(parameters))
+    const parts = scenario.options(parameters)
+    rejectIneffectiveOptions(parts)
+    rejectUnusedClusterOptions(parts)
     const runs = new ReviewedRuns(scenario)
     const { gaps, warnings } = await examineChecks(runs.scenario, { parameters })
     this.printWarnings(warnings)

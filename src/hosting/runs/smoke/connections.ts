@@ -174,6 +174,19 @@ export class Connections {
     })
   }
 
+  /**
+   * Returns the unreached servers that can only serve requests. A program that connects to others may be a worker, and one without a port may
+   * work on its files.
+   */
+  listUnusedServers(): string[] {
+    const onlyServes = (node: SimNode): boolean => {
+      const record = recordOf(node)
+      const serves = record === undefined ? 'serve' in Object(node.process) : record.ports.size > 0
+      return serves && !this.links.some(({ from, isConnected }) => from === node && isConnected)
+    }
+    return this.unreached().flatMap((node) => (isPassive(node) || onlyServes(node) ? node.id : []))
+  }
+
   /** Returns the servers that have answered programs only before the first request of a client, such as for migrations. */
   usedOnlyAtStart(): string[] {
     const times = this.links.flatMap(({ from, askedAt }) => (from.role === 'client' ? (askedAt ?? []) : []))

@@ -1,5 +1,5 @@
 /** Applies the checks and coverage goals of a protocol to one of its embedded instances. */
-import { describeUncalledMethods, validateMonitor } from '../../../checks/check/hooks.js'
+import { rejectUncalledMethods, validateMonitor } from '../../../checks/check/hooks.js'
 import type {
   Check,
   CheckResult,
@@ -39,8 +39,7 @@ export function applyCheck(check: Check, instance: Instance): Check {
     name: getInnerName(check.name, instance.name),
     ...(reaches && { reaches: reaches.map((goal) => applyGoal(goal, instance)) }),
     needsClients: false,
-    // The scenario's own clients must still get responses.
-    keepsRecovers: true,
+    sharesPhase: true,
     // Altered data does not reach the fields of an embedded server.
     alteredData: false,
     monitor: (run) => createMonitor(check, run, instance),
@@ -56,6 +55,7 @@ export const applyGoal = (goal: Sometimes, instance: Instance): Sometimes =>
 function createMonitor(check: Check, outer: RunView, instance: Instance): Monitor {
   const run = getInnerRun(outer, instance)
   const inner = validateMonitor(check.monitor(run.view))
+  rejectUncalledMethods(inner, check)
   const ofServer = (hook: 'changed' | 'wrote') => (node: NodeView) => {
     const server = run.findServer(node)
     return server && inner[hook]!(server)
@@ -75,7 +75,7 @@ function createMonitor(check: Check, outer: RunView, instance: Instance): Monito
     ...(inner.received && { received: ofMessage('received') }),
     ...(inner.waits && { waits: () => inner.waits!() }),
     ...createNoteHooks(inner, run, instance.name),
-    doubts: () => [...(inner.doubts?.() ?? []), ...describeUncalledMethods(inner)],
+    doubts: () => inner.doubts?.() ?? [],
     gaps: () => inner.gaps?.() ?? [],
     ...((inner.idle ?? inner.kinds === undefined) && { idle: () => inner.idle?.() ?? [] }),
     end(end) {

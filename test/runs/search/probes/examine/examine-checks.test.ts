@@ -119,30 +119,10 @@ describe('a campaign has a gap if a check cannot fail', { tags: ['long'] }, () =
       'buyers[]: undefined',
     ],
     [
-      'false from an invariant',
-      invariant<any>(
-        'c',
-        () =>
-          ({ process }) =>
-            process?.served > 99 ? false : undefined,
-      ),
-      'served: ',
-    ],
-    [
-      'true from an invariant',
-      invariant<any>(
-        'c',
-        () =>
-          ({ process }) =>
-            (process?.served > 99) as false,
-      ),
-      'With altered data, it returned true',
-    ],
-    [
       'a maximum that is reset at each event',
       invariant<any>('c', () => ({ process }) => {
         const most = process?.served
-        return process?.served < most && 'fewer'
+        return process?.served < most ? 'fewer' : undefined
       }),
       'served: ',
     ],
@@ -259,7 +239,7 @@ describe('a campaign has no gap "unable to fail"', { tags: ['long'] }, () => {
         'c',
         () =>
           ({ readDisk }) =>
-            readDisk('receipts').length > 4 && 'too many',
+            readDisk('receipts').length > 4 ? 'too many' : undefined,
       ),
     ],
     [
