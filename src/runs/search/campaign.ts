@@ -234,6 +234,10 @@ export async function campaignRuns(scenario: Scenario, options: CampaignOptions)
   if (smokeTest !== undefined) addSmokeTest(final, smokeTest)
   const { parts } = subject
   if (parts.untested?.length) final.untested = parts.untested
+  const advised = (parts.sometimes ?? []).flatMap(({ name, advice }) =>
+    advice ? [[name, advice] as const] : [],
+  )
+  if (advised.length > 0) final.stateAdvice = Object.fromEntries(advised)
   const hosting = getHosting(parts)
   if (hosting.conclude === undefined || (smokeTest === undefined && !parts.story?.handsOver)) return final
   return Object.assign(final, hosting.conclude(parts, Object.keys(final.strategies)))
