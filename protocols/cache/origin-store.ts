@@ -1,4 +1,4 @@
-import { uniform, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import { uniform, type Env, type NodeId, type Makes, type ProcessFactory } from 'seedbed'
 import { toMillis } from '../../src/engine/kernel/internal.js'
 import { samplerOf } from 'seedbed/network'
 import { Service } from 'seedbed/protocols/service'
@@ -102,7 +102,10 @@ export class OriginReplica extends Service {
  */
 export const originStore = readyFactory(
   'originStore',
-  (options: OriginStoreOptions = {}, store: typeof OriginStore = OriginStore): ProcessFactory =>
+  (
+    options: OriginStoreOptions = {},
+    store: typeof OriginStore = OriginStore,
+  ): ProcessFactory & Makes<OriginStore> =>
     (env: Env) =>
       new store(env, { caches: [], replicas: [], commitTime: uniform(1, 5), ...options }),
   { options: ORIGIN_STORE_RULES },

@@ -1,4 +1,4 @@
-import { type Env, InputError, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import { type Env, InputError, type NodeId, type Process, type Makes, type ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { ask } from '../service/remote.js'
 import { positiveTime } from '../common/number-limits.js'
@@ -236,7 +236,7 @@ export class NameNode implements Process {
  */
 export const nameNode = readyFactory(
   'nameNode',
-  (options: NameNodeOptions, node: typeof NameNode = NameNode): ProcessFactory => {
+  (options: NameNodeOptions, node: typeof NameNode = NameNode): ProcessFactory & Makes<NameNode> => {
     const { replication = 3, minReplication = Math.min(2, replication) } = options
     if (!(minReplication >= 1 && minReplication <= replication))
       throw new InputError(

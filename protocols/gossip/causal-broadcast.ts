@@ -1,4 +1,4 @@
-import { type Env, type ProcessFactory, Refusal } from 'seedbed'
+import { type Env, type Makes, type ProcessFactory, Refusal } from 'seedbed'
 import { readyFactory } from '../common/ready-factory.js'
 import { UNKNOWN_COMMAND } from '../common/unknown-command.js'
 import { Gossip, type GossipOptions, gossipSettings, GOSSIP_RULES } from './gossip.js'
@@ -109,7 +109,10 @@ export class CausalBroadcast extends Gossip<Message> {
  */
 export const causalBroadcast = readyFactory(
   'causalBroadcast',
-  (options: GossipOptions = {}, server: typeof CausalBroadcast = CausalBroadcast): ProcessFactory => {
+  (
+    options: GossipOptions = {},
+    server: typeof CausalBroadcast = CausalBroadcast,
+  ): ProcessFactory & Makes<CausalBroadcast> => {
     const settings = gossipSettings(options)
     return (env: Env) => new server(env, settings)
   },

@@ -1,4 +1,4 @@
-import type { Env, Process, ProcessFactory } from 'seedbed'
+import type { Env, Process, Makes, ProcessFactory } from 'seedbed'
 import type { Json } from 'seedbed/protocols/state-machines'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
@@ -81,7 +81,10 @@ export class FencedStorage implements Process<StorageRequest> {
  */
 export const fencedStorage = readyFactory(
   'fencedStorage',
-  (options: FencedStorageOptions = {}, storage: typeof FencedStorage = FencedStorage): ProcessFactory =>
+  (
+    options: FencedStorageOptions = {},
+    storage: typeof FencedStorage = FencedStorage,
+  ): ProcessFactory & Makes<FencedStorage> =>
     (env: Env) =>
       new storage(env, { fencing: true, ...options }),
   { options: { fencing: rule.boolean } },

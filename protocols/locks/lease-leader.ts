@@ -1,4 +1,4 @@
-import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, Makes, ProcessFactory } from 'seedbed'
 import type { ClientRequest } from 'seedbed/protocols/replicated-log'
 import type { Json, KvCommand } from 'seedbed/protocols/state-machines'
 import { ask } from '../service/remote.js'
@@ -177,7 +177,10 @@ export class LeaseLeader implements Process<ClientRequest | Leads> {
  */
 export const leaseLeader = readyFactory(
   'leaseLeader',
-  (options: LockClientOptions, server: typeof LeaseLeader = LeaseLeader): ProcessFactory => {
+  (
+    options: LockClientOptions,
+    server: typeof LeaseLeader = LeaseLeader,
+  ): ProcessFactory & Makes<LeaseLeader> => {
     const settings = lockClientSettings(options)
     return (env: Env) => new server(env, settings)
   },

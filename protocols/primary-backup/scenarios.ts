@@ -159,7 +159,7 @@ export const primaryBackupEmptyRestart = ownScenario({
   build: ({ clients, operations, seconds: length, persistence, tolerated }) => ({
     servers: {
       count: 4,
-      process: servers(
+      process: servers<unknown>(
         { stateMachine: kv, replication: 'asynchronous' },
         { replica: persistence ? ExactCopy : InMemory },
       ),

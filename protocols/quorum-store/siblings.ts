@@ -1,4 +1,4 @@
-import type { Env, NodeId, ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Makes, ProcessFactory } from 'seedbed'
 import { orSet, type OrSet, type VectorClock } from 'seedbed/protocols/gossip'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { readyFactory } from '../common/ready-factory.js'
@@ -156,7 +156,10 @@ function resultOf(record: Siblings | null): SiblingsRead {
  */
 export const siblingsStore = readyFactory(
   'siblingsStore',
-  (options: QuorumStoreOptions = {}, server: typeof SiblingsStore = SiblingsStore): ProcessFactory => {
+  (
+    options: QuorumStoreOptions = {},
+    server: typeof SiblingsStore = SiblingsStore,
+  ): ProcessFactory & Makes<SiblingsStore> => {
     const settings = quorumStoreSettings(options)
     const rings = ringsOf(settings.virtualNodes)
     return (env: Env) => new server(env, settings, rings)

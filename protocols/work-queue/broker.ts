@@ -1,4 +1,4 @@
-import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, Makes, ProcessFactory } from 'seedbed'
 import { countStart } from 'seedbed/protocols/journal'
 import { readyFactory } from '../common/ready-factory.js'
 import { DurableQueue, type QueuedMessage } from './durable-queue.js'
@@ -202,7 +202,10 @@ export class QueueBroker implements Process {
  */
 export const queueBroker = readyFactory(
   'queueBroker',
-  (options: QueueBrokerOptions = {}, broker: typeof QueueBroker = QueueBroker): ProcessFactory => {
+  (
+    options: QueueBrokerOptions = {},
+    broker: typeof QueueBroker = QueueBroker,
+  ): ProcessFactory & Makes<QueueBroker> => {
     const settings = queueBrokerSettings(options)
     return (env: Env<WorkQueueMessage>) => new broker(env, settings)
   },

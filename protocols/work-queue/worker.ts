@@ -1,4 +1,4 @@
-import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, Makes, ProcessFactory } from 'seedbed'
 import { countStart } from 'seedbed/protocols/journal'
 import { ask } from '../service/remote.js'
 import type { Json } from 'seedbed/protocols/state-machines'
@@ -82,7 +82,7 @@ export const queueWorker = readyFactory(
   (
     options: QueueWorkerOptions = {},
     worker: typeof QueueWorker = QueueWorker,
-  ): ProcessFactory<WorkQueueMessage> => {
+  ): ProcessFactory<WorkQueueMessage> & Makes<QueueWorker> => {
     const settings = queueWorkerSettings(options)
     return (env: Env) => new worker(env, settings)
   },

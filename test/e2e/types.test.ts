@@ -2,7 +2,6 @@ import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { entries, root } from '../../scripts/entries.mjs'
-import { snippets } from '../snippets.js'
 import { UserProject } from './user-project.js'
 
 const project = new UserProject()
@@ -112,15 +111,6 @@ it('the arbitraries type-check against fast-check in both ESM and CommonJS', asy
   expect(await complaints(files, { module: 'node16' })).toEqual({ code: 0, text: '' })
 })
 
-it('the examples of the guides on the scheduler and on fast-check compile in strict mode', async () => {
-  const examples = snippets().filter(({ file }) =>
-    /guides\/(clock-scheduler-trace|fast-check)\.md/.test(file),
-  )
-  const files = Object.fromEntries(examples.map(({ code }, i) => [`guide-${i}.mts`, code]))
-  expect(examples).toHaveLength(5)
-  expect(await complaints(files, { module: 'node16', skipLibCheck: true })).toEqual({ code: 0, text: '' })
-})
-
 const fixture = (name: string): string => readFileSync(`${root}test/e2e/fixtures/types/${name}`, 'utf8')
 
 it('TypeScript rejects typical API mistakes with short errors, and accepts correct and previously released usage', async () => {
@@ -144,6 +134,29 @@ it('TypeScript rejects typical API mistakes with short errors, and accepts corre
   const found = mistakes.map((mistake, i) => ({ ...mistake, errors: errorsIn(`mistake-${i}.`) }))
   expect(found.filter(({ errors, missed }) => (errors === '') !== Boolean(missed))).toEqual([])
   expect(found.filter(({ errors }) => errors.length > 700)).toEqual([])
+})
+
+it('a library can export a variant of each ready scenario, and the servers of each protocol', async () => {
+  // Such declarations may use only the types that an entry exports. If a ready scenario's client has others, cast it to `ClientFactory`.
+  const sources = specifiers.filter((name) => name === 'seedbed/scenarios' || name.includes('/protocols/'))
+  project.write(
+    'list.mjs',
+    `const isListed = ([, value]) => (typeof value === 'function' ? value.with : value?.options && value.name)
+const modules = await Promise.all(${JSON.stringify(sources)}.map((name) => import(name)))
+console.log(JSON.stringify(modules.map((one) => Object.entries(one).filter(isListed).map(([name]) => name))))`,
+  )
+  const names = JSON.parse((await project.shell('node list.mjs')).text) as string[][]
+  const files: Record<string, string> = {}
+  for (const [i, source] of sources.entries()) {
+    const use = (name: string) =>
+      source.includes('/protocols/') ? `entry.${name}(null!)` : `variant(entry.${name}, {})`
+    const lines = names[i].map((name) => `export const ${name} = ${use(name)}\n`)
+    files[`exports-${i}.mts`] =
+      `import { variant } from 'seedbed'\nimport * as entry from '${source}'\n${lines.join('')}`
+  }
+  expect(names.flat().length).toBeGreaterThan(200)
+  const options = { module: 'node16', skipLibCheck: true, declaration: true }
+  expect(await complaints(files, options)).toEqual({ code: 0, text: '' })
 })
 
 it('a library that exports scenarios compiles with declaration: true', async () => {

@@ -7,7 +7,10 @@ import { tryOrFalse } from './check-coverage.js'
 import { formatHistoryValue } from './values.js'
 import { DEFAULT_MESSAGES, DETAILS } from './default-message.js'
 import { DefinitionSite } from './definition-site.js'
+import type { DeferredCall, FromScenario, NoCall } from './inference.js'
 
+/** @hidden See `DeferredCall`. */
+export function always<_>(...none: NoCall): DeferredCall
 /**
  * Checks a safety property: a predicate is true after every event, □p (Pnueli, “The Temporal Logic of Programs”, 1977). The predicate gets all
  * running nodes. It may return an error message in place of false, as in `stock >= 0 || 'oversold'`.
@@ -30,7 +33,11 @@ import { DefinitionSite } from './definition-site.js'
  * ```
  * @public
  */
-export function always<P = any>(name: string, predicate: Predicate<P>): Check {
+export function always<P = any>(
+  name: string,
+  predicate: (moment: Moment<P>) => boolean | string,
+): Check<FromScenario<'process', P>>
+export function always<P>(name: string, predicate: (moment: Moment<P>) => boolean | string): Check {
   return createSafetyCheck<P>(name, predicate, () => {
     let wasTrue = false
     return (moment, node) => {
@@ -50,7 +57,7 @@ const EXAMPLE_PREDICATE = '({ nodes }) => nodes.length > 1'
 /** Creates a safety check, which runs after each event, even while faults are injected. */
 function createSafetyCheck<P>(
   name: string,
-  predicate: Predicate<P>,
+  predicate: (moment: Moment<P>) => unknown,
   watch: () => (moment: Moment<P>, node: NodeView) => string | undefined,
 ): Check {
   assertFunction(`the predicate of ${formatValue(name)}`, predicate, EXAMPLE_PREDICATE)
@@ -78,6 +85,8 @@ function describeEvent({ id, up }: NodeView, { notes }: Moment): string {
   return `${event} ${DETAILS.noted} ${noteTexts.join(', ')}`
 }
 
+/** @hidden See `DeferredCall`. */
+export function never<_>(...none: NoCall): DeferredCall
 /**
  * Checks that a predicate is never true after an event of a run: □¬p. Use it to forbid a state or an `env.note` call; see `always`.
  *
@@ -95,7 +104,8 @@ function describeEvent({ id, up }: NodeView, { notes }: Moment): string {
  * ```
  * @public
  */
-export function never<P = any>(name: string, predicate: Predicate<P>): Check {
+export function never<P = any>(name: string, predicate: Predicate<P>): Check<FromScenario<'process', P>>
+export function never<P>(name: string, predicate: Predicate<P>): Check {
   return createSafetyCheck<P>(
     name,
     predicate,
@@ -107,6 +117,8 @@ export function never<P = any>(name: string, predicate: Predicate<P>): Check {
   )
 }
 
+/** @hidden See `DeferredCall`. */
+export function eventually<_>(...none: NoCall): DeferredCall
 /**
  * Checks a liveness property: a predicate is true after at least one event, ◇p. Otherwise the run fails when the time limit in the recovery phase has
  * passed. Without a recovery phase, it is undecided; see `leadsTo`. With `within`, the predicate must be true after the faults,
@@ -130,8 +142,9 @@ export function never<P = any>(name: string, predicate: Predicate<P>): Check {
 export function eventually<P = any>(
   name: string,
   predicate: Predicate<P>,
-  options: LivenessOptions = {},
-): Check {
+  options?: LivenessOptions,
+): Check<FromScenario<'process', P>>
+export function eventually<P>(name: string, predicate: Predicate<P>, options: LivenessOptions = {}): Check {
   return createLivenessCheck<P>(
     name,
     [predicate],
@@ -182,6 +195,8 @@ function observeAfterFaults<P>(
   }
 }
 
+/** @hidden See `DeferredCall`. */
+export function leadsTo<_>(...none: NoCall): DeferredCall
 /**
  * Checks that whenever `when` is true, `then` is true at the same time or later: □(when → ◇then), the “leads to” of Owicki & Lamport
  * (“Proving Liveness Properties of Concurrent Programs”, 1982).
@@ -207,6 +222,12 @@ function observeAfterFaults<P>(
  * @public
  */
 export function leadsTo<P = any>(
+  name: string,
+  when: Predicate<P>,
+  then: Predicate<P>,
+  options?: LivenessOptions,
+): Check<FromScenario<'process', P>>
+export function leadsTo<P>(
   name: string,
   when: Predicate<P>,
   then: Predicate<P>,

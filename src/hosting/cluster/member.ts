@@ -354,7 +354,7 @@ export class Member extends Program implements MemberContext {
   async #carryOut({ method, input, needsLeader }: MemberCall, from: NodeId): Promise<MemberCallOutcome> {
     const exports = Object(this.exports) as MemberStateForChecks
     const state = this.shownState
-    if (this.view === undefined || this.exports === undefined) return { refused: 'is not ready' }
+    if ([this.exports, this.view].includes(undefined)) return { refused: 'is not ready' }
     if (typeof exports[method] !== 'function') return this.#lacksFunction(method)
     this.#run.has(`function ${method}`)
     this.#hasServed = true

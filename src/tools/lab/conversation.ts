@@ -35,7 +35,7 @@ export interface Talk {
   /** Returns all messages and answers that n1 has sent to other nodes so far, in order, also those that `next` and `forget` have forgotten. */
   readonly said: () => readonly Line[]
   /** Sends a request to n1 as a client. Returns undefined if there is no answer within this time. Default: 1000 ms. */
-  readonly ask: (request: object, within?: number) => Promise<any>
+  readonly ask: (request: unknown, within?: number) => Promise<any>
   readonly sleep: (ms: number) => Promise<void>
   /** Returns the time since the conversation began, ms. */
   readonly now: () => number
@@ -344,7 +344,7 @@ class Director implements Talk {
     return [...this.transcript.said]
   }
 
-  async ask(request: object, within = 1000): Promise<any> {
+  async ask(request: unknown, within = 1000): Promise<any> {
     const { names } = this
     return this.env.call(names.tested, names.inRun(request), { timeout: within }).then(
       (answer) => names.inScript(answer),

@@ -72,7 +72,7 @@ describe('the return value of a story', () => {
   it.each([0, 1] as const)('may be a node by accident, with %i further faults', async (furtherFaults) => {
     const accident = story(small, (sim) => sim.advance(1).then(() => sim.node('n2')), { furtherFaults })
     const result = await run(accident, { seed: 1 })
-    expect(result.returned!.id).toBe('n2')
+    expect(result.returned.id).toBe('n2')
     expect(JSON.parse(JSON.stringify(result))).not.toHaveProperty('returned')
     expect(result).toEqual(await run(accident, { seed: 1 }))
   })
@@ -98,12 +98,13 @@ describe('the return value of a story', () => {
     expect(JSON.stringify([summarize(result), failureOf(result, 'raft-kv')])).not.toContain('"returned"')
   })
 
-  it('is kept by a variant, and does not give the results of two stories different types', async () => {
+  it('is kept by a variant, and has the type that the story returns', async () => {
     const timed = story(small, async (sim) => ({ ms: sim.now }))
     const counted = story(small, () => 1)
-    const results = [await run(variant(timed, { parameters: { servers: 5 } }), { seed: 1 })]
-    results.push(await run(counted, { seed: 1 }))
-    expect(results.map(({ returned }) => returned)).toEqual([{ ms: 0 }, 1])
+    const { returned } = await run(variant(timed, { parameters: { servers: 5 } }), { seed: 1 })
+    // @ts-expect-error the story returns no such field
+    expect([returned?.ms, returned?.seconds]).toEqual([0, undefined])
+    expect((await run(counted, { seed: 1 })).returned?.toFixed()).toBe('1')
   })
 })
 
