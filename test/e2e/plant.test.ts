@@ -1,5 +1,8 @@
 import { rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
+import { root } from '../../scripts/entries.mjs'
+import { linkFolder } from '../host.js'
 import { UserProject } from './user-project.js'
 
 const project = new UserProject()
@@ -171,6 +174,7 @@ simTest('further', store, { seeds: 1, furtherFaults: 1 }, (sim) => sim.ask('c1',
 })
 
 it('--plant and --lines work for a cluster with a server beside it', async () => {
+  linkFolder(`${root}node_modules/@swc`, join(project.folder, 'node_modules/@swc'))
   project.write(
     'counter.mjs',
     'export let value = 0\nsetInterval(() => {\n  if (value < 3) value += 1\n  if (value > 9) value = 0\n}, 100)\n',
