@@ -1,9 +1,9 @@
 /** Counts the situations in which most bugs of replicated systems show. The counts never decide a verdict. */
-import type { Operation } from '../../checks/history/index.js'
+import type { HistoryRecorder, Operation } from '../../checks/history/index.js'
+import type { Injector } from '../../engine/faults/index.js'
 import { showsLeaderRole } from '../../engine/kernel/member-state.js'
 import type { SimNode } from '../../engine/kernel/sim-node.js'
 import type { SimulatedDisk } from '../../engine/storage/index.js'
-import type { RunComponents } from './recovery-phase.js'
 
 /** How often each situation has occurred. One is absent if nothing has shown that the scenario allows it. @internal */
 export interface KeySituations {
@@ -14,6 +14,12 @@ export interface KeySituations {
   /** A crash has lost writes that were not flushed. */
   readonly lossyRestarts?: number
   readonly operationsInFaults?: number
+}
+
+interface RunParts {
+  readonly history: HistoryRecorder
+  readonly injector: Injector
+  readonly parts: { readonly duration: number }
 }
 
 /** The servers are read after each event of a client, and after one in this many others. */
@@ -75,7 +81,7 @@ export class SituationCounter {
   }
 
   /** @param begun - the time at which the plan began, ms */
-  end({ history: recorder, injector, parts }: RunComponents, begun = 0): KeySituations {
+  end({ history: recorder, injector, parts }: RunParts, begun = 0): KeySituations {
     const history = recorder.operations()
     const faults = injector.listPeriods(begun + parts.duration)
     const { leaderChanges, deposedRequests, lossyRestarts } = this
