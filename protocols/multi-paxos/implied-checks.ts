@@ -22,7 +22,7 @@ export function listImpliedChecks(parts: ScenarioOptions, settings: MultiPaxosSe
   return checkList([
     ...withGoals(listLogGuarantees(parts, settings.heartbeat), goals),
     // After a change of members, a leader may wait for the promises of new acceptors.
-    ...(hasLearners || parts.clients?.workload.fit ? [] : [requestsProposed]),
+    ...(hasLearners || parts.clients?.workload.fit !== undefined ? [] : [requestsProposed]),
     ...(settings.snapshotThreshold > 0 ? [votesDropped] : []),
   ])
 }

@@ -9,7 +9,7 @@ import type { ScenarioOptions } from './options.js'
  * safe to call this again on a modified copy of the result.
  */
 export function addImpliedChecks(given: ScenarioOptions): ScenarioOptions {
-  const parts = given.clients?.workload.fit?.(given) ?? given
+  const parts = (given.clients?.workload.fit?.(given) as ScenarioOptions | undefined) ?? given
   const before = new Map([...parts.checks, ...(parts.skippedRules ?? [])].map((check) => [check.name, check]))
   const isWanted = parts.defaultChecks !== false && !parts.listsAllChecks
   const own = removeImpliedChecks(parts)

@@ -1,6 +1,5 @@
 import { copyData } from '../../engine/input/copy-data.js'
 import type { RandomStream } from '../../engine/kernel/index.js'
-import type { ScenarioOptions } from './options.js'
 
 /** Generates the requests that clients send in a run. @public */
 export interface Workload {
@@ -18,8 +17,8 @@ export interface Workload {
    * @internal
    */
   readonly poll?: unknown
-  /** Returns the scenario with a workload that fits its servers. @internal */
-  readonly fit?: (parts: ScenarioOptions) => ScenarioOptions
+  /** Takes the options of a scenario, and returns them with a workload that fits its servers. @internal */
+  fit?(parts: object): object
   /**
    * Returns simpler operations for shrinking. Each item can replace all given inputs, with the same number of inputs in the same order; the
    * simplest comes first. The simplification must end: simpler operations never become the earlier ones again.
