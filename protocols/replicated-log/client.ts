@@ -16,6 +16,10 @@ export interface LogClientOptions {
   readonly timeout?: number
 }
 
+const SERVER_CHOICE = Symbol.for('seedbed.servers')
+
+export const DEFAULT_CLIENT_OPTIONS: Required<LogClientOptions> = { retry: [400, 500], timeout: 4_000 }
+
 /**
  * A client of a replicated log (Ongaro & Ousterhout, §8). It sends requests to the server that it believes to be the
  * leader, follows redirects, and retries with the same serial number until it gets an answer or gives up.
@@ -37,9 +41,14 @@ export class LogClient implements ClientProcess<ClientAnswer, Json> {
     protected readonly env: ClientEnv<NumberedRequest>,
     options: LogClientOptions = {},
   ) {
-    this.options = { retry: [400, 500], timeout: 4_000, ...options }
+    this.options = { ...DEFAULT_CLIENT_OPTIONS, ...options }
     this.servers = env.nodes('server')
     this.target = env.random('server').pick(this.servers)
+  }
+
+  /** Lets an operation of a plan or a story name the server that is asked first. @internal */
+  get [SERVER_CHOICE](): object {
+    return { names: [], anyOf: this.servers, turnTo: (server: NodeId) => void (this.target = server) }
   }
 
   invoke(input: Json, id: number): void {

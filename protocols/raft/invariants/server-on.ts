@@ -3,7 +3,7 @@ import { PASS, structureKey } from 'seedbed/check'
 import type { Role } from '../core/figure-2.js'
 import type { Check, NodeView, RunView } from 'seedbed'
 import { ProcessReader, readingMonitor } from 'seedbed/protocols/view'
-import { fieldsOf } from '../../view/process-reader.js'
+import { FIELDS } from '../../view/process-reader.js'
 import type { LogView, RaftView } from './raft-view.js'
 import { UserLogCopy } from './others-log.js'
 
@@ -54,6 +54,7 @@ const fieldReader = new ProcessReader('asRaft', {
     accepts: (value) => isCount(value) || value === Infinity,
     optional: true,
   },
+  durableTerm: { what: 'a whole number', accepts: isCount, optional: true },
   configuration: { what: '{ voters }, a list of node ids', accepts: isConfiguration, optional: true },
   leaderId: {
     what: 'the id of a node, or null',
@@ -153,6 +154,10 @@ class UserServerView implements RaftView {
     return (this.read('durableIndex') as number | undefined) ?? Infinity
   }
 
+  get durableTerm(): number | undefined {
+    return this.read('durableTerm') as number | undefined
+  }
+
   get configuration(): RaftView['configuration'] {
     return this.read('configuration') as RaftView['configuration']
   }
@@ -170,6 +175,34 @@ class UserServerView implements RaftView {
   }
 }
 
+export const isUserServer = (server: RaftView): boolean => server instanceof UserServerView
+
+/** The optional parts of a view, each with a test for its absence and with advice. */
+const OPTIONAL_PARTS = {
+  durableTerm: {
+    isMissing: (server: RaftView) => server.durableTerm === undefined,
+    advice: 'If the server changes its term in memory before it saves it, add durableTerm',
+  },
+  durableIndex: {
+    isMissing: (server: RaftView) => server.durableIndex === Infinity,
+    advice: 'If the server shows entries before it has saved them, add durableIndex',
+  },
+  configuration: {
+    isMissing: (server: RaftView) => server.configuration === undefined,
+    advice: 'If not all servers vote, add configuration: { voters }',
+  },
+  snapshot: {
+    isMissing: (server: RaftView) => server.log.snapshotIndex === 0,
+    advice: 'If snapshots replace entries, add log: { entries, snapshotIndex, snapshotTerm }',
+  },
+}
+
+/** Returns a further sentence for a violation, if a missing part of a user's view could explain it. */
+export function suggestField(server: RaftView, part: keyof typeof OPTIONAL_PARTS): string {
+  const { isMissing, advice } = OPTIONAL_PARTS[part]
+  return isUserServer(server) && isMissing(server) ? `. ${advice} to its view` : ''
+}
+
 const userServerViews = new WeakMap<NodeView, UserServerView>()
 
 /**
@@ -178,10 +211,10 @@ const userServerViews = new WeakMap<NodeView, UserServerView>()
  * @internal
  */
 export function serverOn(node: NodeView): RaftView | null {
-  if (!isMember(node)) return null
+  // Every check calls this after every event, so it tests the fields directly.
+  if (node.role !== 'server' || node.isBeside === true) return null
   const process = node.process as RaftView | null
-  if (process === null || (process.log?.keepsEntries === true && fieldsOf(process) === undefined))
-    return process
+  if (process === null || (!(FIELDS in process) && process.log?.keepsEntries === true)) return process
   let server = userServerViews.get(node)
   if (server === undefined) userServerViews.set(node, (server = new UserServerView(node)))
   server.look()

@@ -118,6 +118,8 @@ export interface RunEnd {
   readonly recovery?: Recovery
   /** The number of injections of each fault, and how many of them had an effect. */
   readonly faults: Readonly<Record<string, { readonly injected: number; readonly effective: number }>>
+  /** The time until which nothing has disturbed the run: no fault, no added delay and no scripted test, ms. Default: 0. @internal */
+  readonly calmUntil?: number
 }
 
 /** The recovery phase, which tests liveness: faults have ended, a quorum of servers is healthy, and each client sends a request. @public */
@@ -278,6 +280,8 @@ export interface Sometimes<_Nodes = unknown> {
   readonly origin?: DefinitionSite
   /** Set by `sometimes`, to distinguish a coverage goal from a check. @internal */
   readonly isState?: true
+  /** The advice for a campaign in which no run reaches this coverage goal. @internal */
+  readonly advice?: string
   /** Whether seedbed added this coverage goal to the scenario by default. @internal */
   readonly isDefault?: true
   /** Whether a test may pass without reaching this coverage goal, because the goal was written for another implementation. @internal */
@@ -326,6 +330,8 @@ export interface Check<_Nodes = unknown> {
    * @internal
    */
   readonly writtenFor?: readonly unknown[]
+  /** Whether the ready servers have added this check to the scenario. @internal */
+  readonly isImplied?: boolean
   /** Requests a recovery phase of this duration after the faults, ms. A monitor with `waits` may end it earlier; see `recovers`. */
   readonly fairPhase?: number
   /**

@@ -17,6 +17,8 @@ export const LEGACY_SWITCHES = [
   'effects-outlast-faults',
   // `kvWorkload` tests recovery with `put`, even if the mix excludes `put`, and `visitors` choose another request for each attempt.
   'probes-always-put',
+  // A ready protocol adds no checks, and a check for runs without faults skips a run whose faults come later.
+  'only-listed-checks',
   // A story without `handOver` runs without the scenario's written faults.
   'stories-ignore-faults',
   // A response with a status from 500 on counts as a recovery.

@@ -34,6 +34,7 @@ const SCENARIO_KEYS: Record<keyof ScenarioOptions, true> = {
   conformance: true,
   skippedRules: true,
   ownFiles: true,
+  listsAllChecks: true,
   hasOtherServers: true,
   grader: true,
   origin: true,

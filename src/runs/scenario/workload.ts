@@ -17,6 +17,8 @@ export interface Workload {
    * @internal
    */
   readonly poll?: unknown
+  /** Takes the options of a scenario, and returns them with a workload that fits its servers. @internal */
+  fit?(parts: object): object
   /**
    * Returns simpler operations for shrinking. Each item can replace all given inputs, with the same number of inputs in the same order; the
    * simplest comes first. The simplification must end: simpler operations never become the earlier ones again.
