@@ -69,8 +69,10 @@ export class Log {
 
 /** A log without compaction. It implements `LogView`, so checks can read it without copying it. */
 export class WholeLog extends Log {
-  get keepsEntries(): true {
-    return true
+  /** Tells checks that an unchanged entry remains the same object. It is a constant of the prototype, and no part of the state. */
+  declare readonly keepsEntries: true
+  static {
+    Object.defineProperty(this.prototype, 'keepsEntries', { value: true })
   }
 
   get snapshotIndex(): number {

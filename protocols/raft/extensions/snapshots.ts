@@ -13,9 +13,10 @@ import { RaftCheckQuorum } from './elections.js'
  * @internal
  */
 export class RaftLog extends Log {
-  /** Tells checks that an unchanged entry remains the same object. */
-  get keepsEntries(): true {
-    return true
+  /** Tells checks that an unchanged entry remains the same object. It is a constant of the prototype, and no part of the state. */
+  declare readonly keepsEntries: true
+  static {
+    Object.defineProperty(this.prototype, 'keepsEntries', { value: true })
   }
 
   /** The last index that the snapshot covers; 0 without one. */

@@ -117,23 +117,25 @@ function addHashWord(hash: number, word: number): number {
 
 function freezeAndHashObject(value: object, hash: number, depth: number): number {
   const prototype: unknown = Object.getPrototypeOf(value)
-  if ((!isObjectPrototype(prototype) && prototype !== null) || depth > MAX_NESTING_DEPTH) {
+  const isPlain = prototype === Object.prototype || prototype === null || isObjectPrototype(prototype)
+  if (!isPlain || depth > MAX_NESTING_DEPTH) {
     if (isBytes(value)) return hashBytes(value, hash)
     throw NOT_PLAIN_ERROR
   }
   let names = 1
+  const add = recordedHashWords === null ? mix : addHashWord
   for (const key in value) {
     const field = (value as Record<string, unknown>)[key]
     // Fast path: numbers and strings are the most frequent field types, so they skip the recursive call.
-    if (typeof field === 'number') hash = hashNumber(hash, field, addHashWord)
-    else if (typeof field === 'string') hash = addHashWord(hash, hashString(field))
+    if (typeof field === 'number') hash = hashNumber(hash, field, add)
+    else if (typeof field === 'string') hash = add(hash, hashString(field))
     else hash = freezeAndHashValue(field, hash, depth + 1)
     // Hash only the length and last letter of each key. They distinguish nearly all property names at almost no cost.
     const { length } = key
     names = Math.imul(names, 31) + (length << 8) + key.charCodeAt(length - 1)
   }
   Object.freeze(value)
-  return addHashWord(hash, names)
+  return add(hash, names)
 }
 
 function hashBytes(bytes: Uint8Array, hash: number): number {
@@ -147,16 +149,16 @@ function hashBytes(bytes: Uint8Array, hash: number): number {
 
 /** Makes a deep-frozen value safe to hand to another node: copies it if it contains byte arrays, which cannot be frozen. */
 export function copyIfHasBytes<T>(value: T): T {
-  return hasBytes(value) ? (copyDeep(value, cloneBytes) as T) : value
+  return hasEverHashedBytes && valuesWithBytes.has(value as object)
+    ? (copyDeep(value, cloneBytes) as T)
+    : value
 }
 
 /** Like `copyIfHasBytes`, but converts each Buffer to a plain Uint8Array, the only byte type that simulated sockets and files carry. */
 export function copyWithPlainBytes<T>(value: T): T {
-  return hasBytes(value) ? (copyDeep(value, (bytes) => new Uint8Array(bytes)) as T) : value
-}
-
-function hasBytes(value: unknown): boolean {
-  return hasEverHashedBytes && typeof value === 'object' && value !== null && valuesWithBytes.has(value)
+  return valuesWithBytes.has(value as object)
+    ? (copyDeep(value, (bytes) => new Uint8Array(bytes)) as T)
+    : value
 }
 
 function copyDeep(value: unknown, copyBytes: typeof cloneBytes): unknown {

@@ -42,7 +42,7 @@ export class TimerScheduler {
       timer = { name, hash, incarnation, cause, armed: true, deadline, sequence, queued: Infinity, group }
       node.timers.set(name, timer)
       this.names?.add(name)
-    } else endGroup(timer.group)
+    } else if (timer.group !== undefined) endGroup(timer.group)
     if (node.elapsed > 0) this.recordLateStart(node, timer)
     timer.cause = cause
     timer.armed = true

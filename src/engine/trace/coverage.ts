@@ -86,7 +86,7 @@ function hashCoarsely(value: unknown): number {
 
 function hashObject(value: object): number {
   if (Array.isArray(value)) return mix(6, getMagnitude(value.length))
-  return isMap(value) || isSet(value) ? mix(7, getMagnitude(value.size)) : 8
+  return 'size' in value && (isMap(value) || isSet(value)) ? mix(7, getMagnitude(value.size)) : 8
 }
 
 function getMagnitude(amount: number): number {

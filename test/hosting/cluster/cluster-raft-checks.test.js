@@ -83,7 +83,8 @@ test('checks see a member that has exposed itself, before its start function ret
       await new Promise((resolve) => setTimeout(resolve, 100))
       return state
     })
-  const findTime = async (exposes) => (await play(leaders(exposes), [], { checks: [electionSafety] })).violations[0].at
+  const findTime = async (exposes) =>
+    (await play(leaders(exposes), [], { checks: [electionSafety] })).violations[0].at
   expect(await findTime(true)).toBeLessThan(100)
   expect(await findTime(false)).toBeGreaterThanOrEqual(100)
 })
