@@ -42,7 +42,8 @@ const reducedCode = async (text) =>
     .code
 
 /**
- * Removes the comments of documentation, which the declarations have too. Every line keeps its number, so source maps stay true.
+ * Removes the comments of documentation, which the declarations have too, and those that name a file of `src/`, which the package lacks.
+ * Every line keeps its number, so source maps stay true.
  *
  * @param {string} text
  */
@@ -54,7 +55,8 @@ function withoutDocumentation(text) {
   let copied = 0
   for (const { type, value, start, end } of comments) {
     const isDocumentation = type === 'Block' && value.startsWith('*') && !/@license|@preserve/.test(value)
-    if (!isDocumentation || text[end] !== '\n') continue
+    const isSourceName = type === 'Line' && /^ src\/\S+$/.test(value)
+    if (!(isDocumentation || isSourceName) || text[end] !== '\n') continue
     reduced += text.slice(copied, start).replace(/(?<! ) +$/, '') + value.replaceAll(/[^\n]/g, '')
     copied = end
   }
