@@ -143,6 +143,7 @@ const ON_PURPOSE: Record<string, readonly FaultKind[]> = {
   'engine/faults/live/strikes.ts': ['clog', 'crash', 'latency', 'partition', 'reorder'],
   'runs/run/strategies/live.ts': ['crash', 'partition'],
   'runs/run/strategies/scheduled.ts': ['latency'],
+  'runs/run/strategies/takeovers.ts': ['partition'],
   'runs/search/nearby/adapt-plan.ts': ['partition'],
   'runs/search/shrink/walk/deterministic-faults.ts': ['latency', 'loss', 'rule'],
   'runs/search/shrink/walk/link-faults.ts': ['loss', 'partition'],

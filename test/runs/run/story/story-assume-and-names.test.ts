@@ -1,9 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { callers, type Env, ensure, nemesis, run, scenario, type Sim, story } from 'seedbed'
+import { callers, type Env, ensure, nemesis, run, scenario, type Sim, story, variant } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { holds, planFor } from 'seedbed/fast-check'
-import { raftKv } from 'seedbed/scenarios'
 
 class Member {
   commands: unknown[] = []
@@ -101,8 +100,9 @@ describe('a scripted test (story)', () => {
     })
     expect(violations).toEqual([])
     await expect(played((sim) => sim.ask('c1', 1, { server: 'n7' }))).rejects.toThrow('"n7" is not a server')
-    const ofLog = story(raftKv, (sim) => sim.ask('c1', { f: 'get', key: 'x' }, { server: 'n1' }))
-    await expect(run(ofLog, { seed: 1 })).rejects.toThrow('c1 chooses its servers itself')
+    const own = variant(members, { client: () => ({ invoke() {} }) })
+    const ofOwn = story(own, (sim) => sim.ask('c1', { f: 'get', key: 'x' }, { server: 'n1' }))
+    await expect(run(ofOwn, { seed: 1 })).rejects.toThrow('c1 chooses its servers itself')
   })
 
   it('can send an operator command to a node', async () => {
