@@ -78,7 +78,7 @@ it('devices-converge accepts devices that repeat their changes', async () => {
     'read() {': `start() { this.env.setTimer('again', 20_000) }
   timeout() { this.env.send('relay', [...this.ids]); this.start() }
   read() {`,
-    'receive(id) {\n    this.ids.add(id)':
+    'receive(id: string) {\n    this.ids.add(id)':
       'receive(ids) {\n    for (const id of [ids].flat()) this.ids.add(id)',
   }
   const { hopeful } = await exampleOf('docs/guides/sync-engines.md', 'hopeful', { edits })

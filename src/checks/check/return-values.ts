@@ -102,7 +102,7 @@ export const toTrueOrMessage = (answer: unknown): boolean | string =>
   typeof answer === 'string' && answer !== '' ? answer : toBoolean(answer)
 
 /**
- * Converts the result of a lookup, which may return what it has found, to a boolean by JavaScript's truthiness: `'n1'` and objects are true, and 0 is false.
+ * Converts the result of a lookup, such as `find`, to a boolean by JavaScript's truthiness: `'n1'` and objects are true, and 0 is false.
  *
  * @throws InvalidReturnValue for a value whose truthiness is misleading, such as a promise or an empty array
  */

@@ -1,4 +1,4 @@
-/** What checks tell the simulator besides their results. */
+/** The signals that checks send to the simulator besides their results. */
 import type { RunView } from '../../checks/check/index.js'
 import { formatCount } from '../../engine/input/format-count.js'
 import type { RunOutcome } from './run-outcome.js'
