@@ -62,7 +62,8 @@ function countMoreSeeds(result: CampaignResult, parts: ScenarioOptions): number 
   const { work, least, most } = MORE_SEEDS
   const { isCostly } = getHosting(parts)
   const affordable = Math.floor((work * result.runs) / estimateCampaignWork(result, isCostly) / least) * least
-  return isCostly ? least : Math.min(most, Math.max(least, affordable))
+  // The seeds of a story differ little.
+  return isCostly || parts.story?.handsOver === false ? least : Math.min(most, Math.max(least, affordable))
 }
 
 /** Returns a copy of a result to which `addRun` can add. */

@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { at, callers, type Check, ensure, type Env, scenario, story } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'

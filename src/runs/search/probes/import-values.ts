@@ -30,7 +30,7 @@ export async function findDrawnVariables<V extends VariableLabel>(
 }
 
 const toSpecifier = (file: string): string =>
-  file.startsWith('file:') ? decodeURIComponent(new URL(file).pathname) : file
+  file.startsWith('file:') ? decodeURIComponent(file.replace(/^file:\/\/|[?#].*$/g, '')) : file
 
 /** Returns the names of the variables that differ between two copies of a module. */
 function listDifferences(first: unknown, second: unknown): string[] {
