@@ -64,6 +64,7 @@ const ticking = (name: string, idOf: () => number, most: number) => assertPasses
   faults: nemesis(),
   duration: 1000,
   checks: [ensure('few', ({ n1 }) => n1.view.count <= most)],
+  untested: ['check-cannot-fail:few'],
 }), { seeds: 25, store: false })
 it('runs members', async () => {
   await ticking('correct', () => 0, Infinity)
