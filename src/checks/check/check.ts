@@ -349,6 +349,8 @@ export interface Check<_Nodes = unknown> {
   readonly holdsWhenIdle?: boolean
   /** Whether this liveness check keeps its own deadline, so that the default `recovers` may prolong its recovery phase. @internal */
   readonly sharesPhase?: boolean
+  /** Whether this check asks for a recovery phase only to see more states, so that no violation is a missed time limit. @internal */
+  readonly isSafety?: true
   /** Whether this is the default `recovers`, and waits for the clients only after the other checks have ended. @internal */
   readonly isCheckedLast?: true
   /**

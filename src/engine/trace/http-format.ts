@@ -43,6 +43,59 @@ function parseMessageAt(bytes: string, from: number, hasNoBody: () => boolean): 
   return { text: shown === undefined ? head : `${head} ${shown}`, from, to: Math.min(to, bytes.length) }
 }
 
+/**
+ * Divides an HTTP message whose body was written over time, such as server-sent events, into one message for each part.
+ *
+ * @param cuts - the ascending offsets at which a later write begins
+ * @param isOpen - whether its sender may still write more
+ */
+export function splitHttpMessage(
+  bytes: string,
+  message: DecodedMessage,
+  cuts: readonly number[],
+  isOpen: boolean,
+): DecodedMessage[] {
+  const { from, to, text } = message
+  const body = bytes.indexOf('\r\n\r\n', from) + 4
+  const head = bytes.slice(from, Math.min(body, to))
+  const name = message.cut ? undefined : formatStartLine(head)
+  const isChunked = CHUNKED_PATTERN.test(head)
+  const isUnfinished = isCutOff(message)
+  const ends = [...cuts.filter((cut) => cut >= body && cut < to), to]
+  if (name === undefined || (ends.length === 1 && !(isUnfinished && isChunked && isOpen))) return [message]
+  const chunks = isChunked ? findChunks(bytes, body, to) : [[body, to]]
+  return ends.map((end, i) => {
+    const begin = ends[i - 1] ?? from
+    const data = chunks
+      .filter(([first, last]) => first < end && last > begin)
+      .map(([first, last]) => bytes.slice(Math.max(first, begin), Math.min(last, end)))
+      .join('')
+    const isLast = end === to
+    const truncation = isLast && isUnfinished && !isOpen ? /\(the body is cut off[^)]*\)/.exec(text)![0] : ''
+    const title =
+      i === 0
+        ? `${name} (the body continues)`
+        : isLast && !isUnfinished
+          ? 'end of the body'
+          : 'more of the body'
+    return { text: [title, truncation, asText(data)].filter(Boolean).join(' '), from: begin, to: end }
+  })
+}
+
+/** Returns the offsets of the data of each chunk of a body. */
+function findChunks(bytes: string, from: number, to: number): [from: number, to: number][] {
+  const chunks: [number, number][] = []
+  for (let at = from; at < to;) {
+    const data = bytes.indexOf('\r\n', at) + 2
+    const size = data < at ? NaN : parseInt(bytes.slice(at, data), 16)
+    if (!(size > 0)) break
+    chunks.push([data, data + size])
+    at = data + size + 2
+  }
+  return chunks
+}
+
+const CHUNKED_PATTERN = /\r\ntransfer-encoding: *chunked/i
 const CONTENT_LENGTH_PATTERN = /\r\ncontent-length: *(\d+)/i
 
 function describeTruncation(head: string, sent: number): string {
@@ -63,7 +116,7 @@ function findBodyEnd(bytes: string, head: string, from: number): number {
   if (/^HTTP\/1\.\d (?:1\d\d|204|304)/.test(head)) return from
   const length = CONTENT_LENGTH_PATTERN.exec(head)
   if (length !== null) return from + Number(length[1])
-  if (!/\r\ntransfer-encoding: *chunked/i.test(head)) return from
+  if (!CHUNKED_PATTERN.test(head)) return from
   return findChunkedBodyEnd(bytes, from)
 }
 

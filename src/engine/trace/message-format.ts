@@ -1,5 +1,7 @@
 /** A message of a protocol above TCP, and its position in the bytes that one side of a connection has sent. @public */
 export interface DecodedMessage {
+  /** The data that `text` ends with, if it is not JSON there. @internal */
+  readonly body?: { readonly head: string; readonly value: unknown }
   /** A readable summary of the message, such as `PUT /orders/7`. If it is empty, reports omit the message. */
   readonly text: string
   /** The offset of the message's first byte. */

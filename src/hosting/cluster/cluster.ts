@@ -91,6 +91,11 @@ interface MemberStartOptions<I, V, Name, B> extends Omit<
    * Default: none.
    */
   readonly versions?: readonly string[]
+  /**
+   * Returns a short label for a message of `send`, or for a request or response of `call`, such as `vote, term 2`. Only reports use it, and it
+   * must have no side effects. Default, and if it returns undefined: the kind of the message and the fields that differ from other messages.
+   */
+  readonly toLabel?: (message: any) => string | undefined
 }
 
 type AdditionalServers = ProgramsByName | Servers
@@ -108,10 +113,11 @@ type ClusterServers<I, V, Name extends string, B> = ServersWithNodeTypes<
   Record<Name, { readonly view: V; readonly exports: I }> & AdditionalNodes<B>
 >
 
-const CLUSTER_OPTIONS: Record<keyof ClusterOptions | 'start' | 'initial' | 'versions', true> = {
+const CLUSTER_OPTIONS: Record<keyof ClusterOptions | 'start' | 'initial' | 'versions' | 'toLabel', true> = {
   ...optionsOfPrograms,
   initial: true,
   versions: true,
+  toLabel: true,
   count: true,
   names: true,
   port: true,
@@ -212,14 +218,21 @@ export function cluster(
     )
   rejectUnknownOptions('cluster', options, isFunction ? START_FUNCTION_OPTIONS : CLUSTER_OPTIONS)
   const { count: _count, names: _names, start, port = 7000, view, quorum, beside: _beside, ...rest } = options
-  const { args, env, files, initial, versions, ...common } = rest as typeof rest &
+  const { args, env, files, initial, versions, toLabel, ...common } = rest as typeof rest &
     Pick<ProgramOptions, 'replace'>
   validateReplace('cluster', options.replace, isFunction)
   checkIntegerOption('port', port, 65_535)
   const names = resolveMemberNames(options)
   const { inner, mark, others } = splitAdditionalServers(options.beside)
   checkClusterOptions(options, names, [...Object.keys(inner), ...Object.keys(others)])
-  const role: SharedMemberOptions = { names, initial, versions, view, start: isFunction ? code : start }
+  const role: SharedMemberOptions = {
+    names,
+    initial,
+    versions,
+    view,
+    toLabel,
+    start: isFunction ? code : start,
+  }
   checkLifecycleOptions(role, quorum)
   const all = names.map((name, i): MemberAddress => {
     const host = `10.0.0.${Object.keys(inner).length + i + 1}`
@@ -256,7 +269,7 @@ export function cluster(
 
 /** Returns the metadata of a `cluster()` call: its own members and callbacks, appended to those of the nested cluster `inner`, if any. */
 function buildClusterMetadata(
-  { view, start, ...role }: SharedMemberOptions,
+  { view, start, toLabel: _toLabel, ...role }: SharedMemberOptions,
   replace: ReplaceOption = {},
   inner: Partial<ClusterMetadata> = {},
 ): ClusterMetadata {
@@ -279,9 +292,15 @@ function buildClusterMetadata(
 }
 
 function checkLifecycleOptions(
-  { names, initial, versions, start }: SharedMemberOptions,
+  { names, initial, versions, start, toLabel }: SharedMemberOptions,
   quorum: number | undefined,
 ): void {
+  if (toLabel !== undefined) assertFunction('cluster.toLabel', toLabel, '({ type }) => NAMES[type]')
+  if (start === undefined && toLabel !== undefined)
+    throw new InputError(
+      'cluster.toLabel',
+      'labels the messages of send and call, which need a function that starts each member. For sockets, use network.decode of the scenario',
+    )
   if (start === undefined && (initial ?? versions) !== undefined)
     throw new InputError(
       `cluster.${initial === undefined ? 'versions' : 'initial'}`,

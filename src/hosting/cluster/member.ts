@@ -38,6 +38,7 @@ export interface SharedMemberOptions extends ClusterRole {
   readonly view: ((instance: any) => unknown) | undefined
   /** The user's function that starts a member and returns its server object. If undefined, the program file's exports are used instead. */
   readonly start: ((member: ClusterMember, exports: any) => unknown) | undefined
+  readonly toLabel: ((message: any) => string | undefined) | undefined
 }
 
 /** A simulated program that is one server of a `cluster`. Checks read its state through `view`, and clients call its methods. */
@@ -114,6 +115,14 @@ export class Member extends Program implements MemberContext {
 
   get isViewed(): boolean {
     return this.#isViewed
+  }
+
+  /** Labels a message of `send` or `call`. The user's function gets a copy, so it cannot change what the receiver gets. */
+  toLabel(message: unknown): string | undefined {
+    const { toLabel } = this.#role
+    if (toLabel === undefined || message === undefined || isSocketMessage(message)) return undefined
+    const { type } = Object(message) as { readonly type?: unknown }
+    return type === 'member/call' || type === 'member/reply' ? undefined : toLabel(unpackValue(message))
   }
 
   labelOfTimer(name: string): string | undefined {

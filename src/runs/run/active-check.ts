@@ -56,6 +56,12 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
     }
   }
 
+  /** The time limit of a liveness check after the faults, ms. */
+  get timeLimit(): number | undefined {
+    const { fairPhase, isSafety } = this.given as Check
+    return isSafety ? undefined : fairPhase
+  }
+
   /** Whether this is the check `recovers`. */
   get checksRecovery(): boolean {
     return (this.given as Check).recoversWithin !== undefined

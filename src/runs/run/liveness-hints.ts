@@ -1,23 +1,28 @@
 /** Adds the lasting effects of faults to a liveness violation. These lines are not part of its identity. */
 import type { FairPhase, RunView } from '../../checks/check/index.js'
+import { toMicros } from '../../engine/kernel/time.js'
 
 const MIN_REPORTED_OFFSET_MS = 1000
 const LATE_START_PREFIX = '\nThe last effect of a fault ended at '
 const OFFSET_PREFIX = '\nClock offsets remain after the faults: '
 
-/** Returns the lines to append to a liveness violation; an empty string if no effect has outlasted the faults. */
-export function formatLivenessHints(run: RunView): string {
+/**
+ * Returns the lines to append to a liveness violation; an empty string if no effect has outlasted the faults.
+ *
+ * @param within - the time limit of the check, ms; undefined if no time limit can be the reason
+ */
+export function formatLivenessHints(run: RunView, within: number | undefined): string {
   const { fairPhase } = run
   return fairPhase === undefined
     ? ''
-    : describeLateStart(run, fairPhase) + describeClockOffset(run, fairPhase)
+    : describeLateStart(run, fairPhase, within) + describeClockOffset(run, fairPhase)
 }
 
 export const removeLivenessHints = (message: string): string =>
   message.split(LATE_START_PREFIX, 1)[0].split(OFFSET_PREFIX, 1)[0]
 
-const describeLateStart = (run: RunView, { begun, from }: FairPhase): string =>
-  begun === undefined || run.now() < from
+const describeLateStart = (run: RunView, { begun, from }: FairPhase, within: number | undefined): string =>
+  begun === undefined || within === undefined || toMicros(run.now()) < toMicros(from) + toMicros(within)
     ? ''
     : `${LATE_START_PREFIX}${from} ms, and time limits count from there`
 

@@ -161,11 +161,14 @@ export function installTraceHooks(
       observe(() => statuses.look(id, process, position))
   }
   const recordLabel = ({ node, peer, payload }: TraceEvent): void => {
-    const ends = [node!, peer!].flatMap((id) => world.nodes[world.nodeIds.indexOf(id)]?.process ?? [])
+    const nodes = [node!, peer!].flatMap((id) => world.nodes[world.nodeIds.indexOf(id)] ?? [])
+    const ends = nodes.flatMap(({ process }) => process ?? [])
     if (processes.labels.has(payload) || !ends.some((process) => 'toLabel' in process)) return
     observe(() => {
       const label = readLabel(toMessageView(node!, peer!, payload).body, ends)
-      if (label !== undefined) processes.labels.set(payload, label)
+      if (label === undefined) return
+      processes.labels.set(payload, label)
+      for (const { id, lastEnv } of nodes) if (lastEnv?.host) processes.labelledMembers.add(id)
     })
   }
   const mayBeBusy = new Set<SimNode>()

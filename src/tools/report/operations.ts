@@ -20,6 +20,25 @@ export function findCitedOperations(
   return ids.size === 0 ? [] : history.filter(({ id }) => ids.has(id))
 }
 
+/** Returns whether a violation says that something has happened twice. */
+export const namesRepetition = ({ message }: Violation): boolean =>
+  /\b(?:twice|\d+ times|duplicate[ds]?|more than once)\b/i.test(message)
+
+const MAX_REPEATED_OPERATIONS = 2
+
+/** Returns the operations that have written a value which a violation quotes as repeated. */
+export function findRepeatedOperations(history: readonly Operation[], violation: Violation): Operation[] {
+  if (!namesRepetition(violation)) return []
+  const isQuoted = ({ input }: Operation): boolean =>
+    Object.entries(Object(input) as object).some(
+      ([field, value]) =>
+        typeof value === 'string' &&
+        !['key', findOperationNameField(input)].includes(field) &&
+        violation.message.includes(JSON.stringify(value)),
+    )
+  return history.filter(isQuoted).slice(0, MAX_REPEATED_OPERATIONS)
+}
+
 /** Returns the operations that clients started in addition to their plan, to test whether the system has recovered. */
 export function findRecoveryProbes(history: readonly Operation[], plan: Plan): Set<Operation> {
   const left = new Map<string, number>()

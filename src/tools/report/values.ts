@@ -75,7 +75,7 @@ export function toWellFormed(text: string): string {
 /** The usual fields with the name of an operation or a message, the most reliable first. Plans use `getMessageLabel` instead. */
 export const NAME_FIELDS: readonly string[] = ['f', 'op', 'type', 'kind', 'method', 'action']
 const OTHER_MESSAGE_NAME_FIELDS =
-  /^(?:topic|subject|event|cmd|command|rpc|tag|t|(?:msg|message|rpc|event)?_?type)$/i
+  /^(?:topic|subject|event|cmd|command|rpc|tag|t|[$_@]*(?:msg|message|rpc|event|packet)?_?(?:type|kind))$/i
 
 /** Returns the one of these fields that most likely has the name of a message. */
 export const pickMessageNameField = (fields: readonly string[]): string | undefined =>

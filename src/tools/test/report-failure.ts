@@ -127,6 +127,7 @@ async function saveAndDescribeFailure(
   const isLeftOut =
     !hasLine(files.testFile, { test: files.test, failure }) && (await isTypo(failure, job.code))
   files.withdraw()
+  const isNew = !hasLine(files.testFile, { test: files.test, failure })
   const isStored = !isLeftOut && files.store(failure, shrunk?.stop?.by === 'interrupt')
   const file = files.write(failure, home)
   const command = chooseReplayCommand(failure, { file, isStored, hasModule: home !== undefined }, place)
@@ -137,7 +138,7 @@ async function saveAndDescribeFailure(
       report: result && writeHtmlReport(result, file, place),
       ...notes,
       ...(isLeftOut && { known: undefined }),
-      ...(isStored && createCommitNote(files, notes)),
+      ...(isStored && createCommitNote(files, isNew || notes.known === undefined)),
       ...(!(isLeftOut && isScriptOnlyFailure(failure)) && createAdoptNote(file, isLeftOut)),
       unshrunk: kept.unshrunk,
       trouble: files.troubles,
@@ -162,9 +163,9 @@ function writeHtmlReport(
   return page && files.attempt(page, () => writeWhole(page, runReport(result, { source }))) ? page : undefined
 }
 
-/** Returns the reminder to commit the regression file, unless the failure is already known or the test runs in CI. */
-const createCommitNote = ({ testFile }: TestFiles, { known }: NotesByHeading): NotesByHeading =>
-  known !== undefined || process.env.CI
+/** Returns the reminder to commit the regression file, unless it already had the failure or the test runs in CI. */
+const createCommitNote = ({ testFile }: TestFiles, isNew: boolean): NotesByHeading =>
+  !isNew || process.env.CI
     ? {}
     : { commit: `${regressionsFile(testFile)}: it has this failure, which now runs first` }
 

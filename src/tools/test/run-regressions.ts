@@ -175,9 +175,14 @@ async function runAmbiguousRegressions(
     const line = revealLine(ambiguous.line, file)
     const isElsewhere = testFile !== files.testFile || line.test !== files.test
     const failed = await reproduceRegression({ ...ambiguous, line }, place, reviewer)
-    const under = `it was found before by "${line.test}", and runs first: ${file}`
     const remove = isElsewhere ? '. This test stores it too, so delete that line' : ''
-    if (failed) return reportRun(failed, place, under + remove, 0)
+    if (failed)
+      return reportRun(
+        failed,
+        place,
+        describeOrigin(failed, line, place, file, ` by "${line.test}"`) + remove,
+        0,
+      )
     // Stored failures whose test no longer exists get a separate warning.
     if (!isElsewhere)
       warnings.add(
@@ -217,6 +222,25 @@ async function reproduceRegression(
   return undefined
 }
 
+/** Says whether the violation of a stored plan is the stored one. @param finder - a phrase that names the test which has stored it */
+function describeOrigin(
+  { violations }: RunResult,
+  { failure }: Regression,
+  { files }: TestContext,
+  file: string,
+  finder = '',
+): string {
+  const stored = failure.violation.check
+  const check = violations.at(0)?.check
+  if (check === stored || (failure.verdict !== undefined && check === undefined))
+    return `it was found before${finder}, and runs first: ${file}`
+  const isKnown = files.owner.classifyRegressions().own.some((one) => one.failure.violation.check === check)
+  const now = violations.some((one) => one.check === stored)
+    ? 'now fails in this way first'
+    : 'now fails in this way instead'
+  return `${isKnown || check === undefined ? '' : 'this violation is new: '}a plan that was stored${finder} for ${stored} ${now}. It runs first: ${file}`
+}
+
 function reportStoredFailure(
   failed: RunResult,
   line: Regression,
@@ -235,7 +259,7 @@ function reportStoredFailure(
   return reportRun(
     failed,
     place,
-    `${history}it was found before, and runs first: ${file}${parameters}`,
+    `${history}${describeOrigin(failed, line, place, file)}${parameters}`,
     isAsThen && place.files.resumed === undefined ? 0 : undefined,
   )
 }

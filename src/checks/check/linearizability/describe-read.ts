@@ -2,6 +2,7 @@
 import type { Operation } from '../../history/operation.js'
 import type { Model, RegisterView } from '../model.js'
 import { formatHistoryValue, sameValue, formatKey } from '../values.js'
+import { describeRepeatedAppend } from './describe-repetition.js'
 
 /** The fields of the inputs of the built-in registers. */
 interface Input {
@@ -38,6 +39,11 @@ export function describeImpossibleRead(
   const history = all.filter(({ input }) => sameValue(model.partition?.(input), key))
   const fact = `${formatProcess(read)} read ${formatHistoryValue(read.output)}${key === undefined ? '' : ` from ${formatKey(key)}`}`
   const isInitial = (value: unknown): boolean => sameValue(value, view.initial(model.init()))
+  const writes = history.filter(
+    (one) => !hasFailed(one) && view.kind(one.input) !== 'read' && one.invoked <= read.completed!,
+  )
+  const repetition = describeRepeatedAppend(read.output, view.initial(model.init()), writes, formatProcess)
+  if (repetition !== undefined) return `${fact}, ${repetition}`
   const listWriters = (value: unknown): Access[] =>
     history.filter((one) => !hasFailed(one) && wouldWrite(one, value, view))
   const sources = listWriters(read.output).filter(({ invoked }) => invoked <= read.completed!)

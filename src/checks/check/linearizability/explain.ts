@@ -1,7 +1,7 @@
 import type { Operation } from '../../history/operation.js'
 import { describeCall, type Model, nondeterministic } from '../model.js'
 import { inReleasedWording } from '../released-wording.js'
-import { checkWithHiddenValues } from '../values.js'
+import { checkWithHiddenValues, sameValue } from '../values.js'
 import { findShortestIllegalPrefix, type IllegalPrefix } from './illegal-prefix.js'
 import type { Counterexample, Decision, EssentialOperation } from './result.js'
 import {
@@ -12,6 +12,8 @@ import {
   WorkBudget,
 } from './history-shrinker.js'
 import { describeImpossibleRead, formatProcess } from './describe-read.js'
+import { findRepeatedOperations } from './describe-repetition.js'
+import { decidePartition } from './decide.js'
 
 /** Options of {@link explain}. @public */
 export interface ExplainOptions {
@@ -184,6 +186,8 @@ function shrinkToMinimal(
 
 /** The maximum length of a linearization that a failure message prints in full. */
 const MAX_LISTED_OPERATIONS = 8
+/** The step limit for checking a history in which operations take effect twice. */
+const MAX_REPETITION_STEPS = 20_000
 
 /** Formats the summary and the reasons of a linearizability counterexample. */
 class ViolationDescriber {
@@ -215,13 +219,23 @@ class ViolationDescriber {
     const name = (operation: Operation): string => `${formatProcess(operation)}'s ${this.call(operation)}`
     const listed = prefix.length > MAX_LISTED_OPERATIONS ? prefix.slice(-2) : prefix
     const earlier = listed === prefix ? [] : [`${prefix.length - listed.length} earlier operations`]
-    const when =
-      prefix.length === 0
-        ? 'in the initial state'
-        : `after ${[...earlier, ...listed.map(name)].join(', then ')}`
+    const { model } = this
+    const key = model.partition?.(blocked.input)
+    const history = this.history.filter(({ input }) => sameValue(model.partition?.(input), key))
+    const isFirst = history.every(({ id, invoked }) => id === blocked.id || invoked > blocked.completed!)
+    const alone =
+      isFirst || operations.length > 1 ? 'in the initial state' : 'after any of the earlier operations'
+    const when = prefix.length === 0 ? alone : `after ${[...earlier, ...listed.map(name)].join(', then ')}`
+    const isLinearizable = (some: readonly Operation[]): boolean =>
+      decidePartition(some, model, MAX_REPETITION_STEPS).verdict === 'ok'
+    const repeated = findRepeatedOperations(blocked, history, model, isLinearizable)
+    const cause =
+      repeated.length === 0
+        ? ''
+        : ` (it is possible if ${repeated.length === 1 ? name(repeated[0]) : 'several operations'} took effect twice)`
     const others =
       operations.length === 1 ? '' : `; no other order of the ${operations.length} operations is valid`
-    return `${name(blocked)} is impossible ${when}${others}`
+    return `${name(blocked)} is impossible ${when}${cause}${others}`
   }
 
   /** Returns the sentence that identifies the violation. Its wording is part of the ids of accepted failures. */

@@ -101,6 +101,7 @@ export function oneLeader<S>(holds: LeadershipCallback<S>, options: MemberOption
     readsNodes: true,
     fairPhase: within,
     sharesPhase: true,
+    isSafety: true,
     reaches: [secondLeader],
     monitor(run) {
       const claims = new LeadershipReader(ask)

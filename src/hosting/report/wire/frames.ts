@@ -74,7 +74,8 @@ function frameAt(
       const found = from + header < bytes.length ? read(bytes, from + header) : undefined
       if (found === undefined) continue
       const words = /^\s*([a-z]{2}[ -~]*)$/i.exec(bytes.slice(from, from + header))?.[1] ?? ''
-      return { text: words + formatFrame(found.value), from, to: found.to, header }
+      const { value, to } = found
+      return { text: words + formatFrame(value), body: { head: words, value }, from, to, header }
     } catch {
       // A byte of the header looks like the beginning of a value.
     }
@@ -98,7 +99,7 @@ export function readFrames(bytes: string): DecodedMessage[] | undefined {
         (read === readJson && frame.header === 0
           ? /^\r?\n?/.exec(bytes.slice(frame.to, frame.to + 2))![0].length
           : 0)
-      messages.push({ text: frame.text, from: frame.from, to: from })
+      messages.push({ text: frame.text, body: frame.body!, from: frame.from, to: from })
     }
     const unread = bytes.length - from
     if (messages.length === 0 || unread > Math.max(4, MAX_UNREAD * bytes.length)) continue

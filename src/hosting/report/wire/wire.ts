@@ -6,13 +6,19 @@ import {
   getHttp2Format,
   type MessageFormat,
 } from '../../../engine/trace/message-format.js'
-import { isHttpRequestStart, extractBodyText } from '../../../engine/trace/http-format.js'
+import {
+  isHttpRequestStart,
+  extractBodyText,
+  formatStartLine,
+  splitHttpMessage,
+} from '../../../engine/trace/http-format.js'
 import type { SocketWrites } from '../../../engine/trace/socket-writes.js'
 import { readHttpOrWebSocket } from './websocket-format.js'
 import { isCorrupted, isDatagram, findSendEvent, findSentPayload } from '../../../tools/report/messages.js'
 import type { SentPart } from '../../../tools/report/trace-reader.js'
 import { groupBy } from '../../../tools/report/values.js'
 import { formatFrame, readFrames } from './frames.js'
+import { MessageTexts } from './message-texts.js'
 import { concealPart } from '../../../engine/input/secrets/conceal.js'
 
 /** A numbered part of the data that is sent in one direction of a connection. */
@@ -29,8 +35,12 @@ interface Segment {
 interface Stream {
   /** The id of its connection, and its direction. */
   readonly key: string
-  /** The node that has accepted the connection. */
-  readonly server: string | undefined
+  readonly id: string
+  readonly up: boolean
+  readonly sender: string | undefined
+  readonly receiver: string | undefined
+  /** Whether its sender has ended it. */
+  isEnded?: boolean
   /** The bytes of each segment, by its number. */
   readonly parts: Map<number, string>
   /** The offset in the stream after each segment, by its number. */
@@ -60,6 +70,8 @@ interface Placed {
 /** The number of bytes that are enough to recognise the protocol. */
 const OPENING = 16
 
+const HTTP: MessageFormat = { read: readHttpOrWebSocket }
+
 const CLOSES = 'closes the connection'
 const CONTROL_TEXTS: Partial<Record<string, string>> = { 'tcp syn': 'connects', 'tcp fin': CLOSES }
 
@@ -78,6 +90,9 @@ export class Wire {
   /** The last event in which the server of each connection received data. */
   private readonly asked = new Map<string, number>()
 
+  private readonly labels = new MessageTexts()
+  private readonly datagrams = new Map<string, readonly DecodedMessage[]>()
+
   private readonly formats: ReadonlyMap<string, MessageFormat>
 
   /** The description of each arrival of a write's first part. */
@@ -92,7 +107,14 @@ export class Wire {
   constructor(private readonly trace: Trace) {
     this.formats = trace.formats
     for (const { id, kind, node, peer, payload } of trace)
-      if (kind === 'send' && isSegment(payload)) this.sent(payload, id, payload.up ? peer : node)
+      if (kind === 'send' && isSegment(payload)) this.sent(payload, id, node, peer)
+    // A text depends on the other messages of the run, so all are read first.
+    for (const { kind, node, peer, payload } of trace)
+      if (kind === 'send' && isDatagram(payload))
+        for (const message of this.readDatagram(payload.data)) this.labels.add(message, node, peer)
+    for (const stream of this.streams.values())
+      for (const { message } of this.messagesOf(stream))
+        this.labels.add(message, stream.sender, stream.receiver)
     for (const event of trace) {
       if (event.kind !== 'deliver' && event.kind !== 'drop') continue
       const sent = findSentPayload(event, trace) ?? event.payload
@@ -146,7 +168,7 @@ export class Wire {
     const ending = (stream.endings ??= groupBy(this.messagesOf(payload), ({ last }) => last)).get(payload.n!)
     if (ending === undefined) return [{ writer: findWriter(end) }]
     return [...groupBy(ending, ({ message }) => findWriter(message.to))].map(([writer, own]) => ({
-      text: joined(own.map(({ message }) => message.text)),
+      text: joined(own.map(({ message }) => this.labels.textOf(message))),
       writer,
     }))
   }
@@ -159,7 +181,12 @@ export class Wire {
     return this.retransmissions.has(eventId)
   }
 
-  private sent({ type, id, up, n, data = '' }: Segment, event: number, server: string | undefined): void {
+  private sent(
+    { type, id, up, n, data = '' }: Segment,
+    event: number,
+    sender?: string,
+    receiver?: string,
+  ): void {
     if (type === 'tcp syn' && !this.streams.has(`${id} true`)) this.opening.add(id)
     else if (type !== 'tcp rst') this.opening.delete(id)
     const key = `${id} ${up}`
@@ -174,7 +201,10 @@ export class Wire {
         key,
         (stream = {
           key,
-          server,
+          id,
+          up,
+          sender,
+          receiver,
           parts: new Map(),
           ends: new Map(),
           sendings: new Map(),
@@ -185,6 +215,7 @@ export class Wire {
         }),
       )
     if (stream.parts.has(n)) return void this.retransmissions.add(event)
+    if (type === 'tcp fin') stream.isEnded = true
     stream.parts.set(n, data)
     stream.ends.set(n, (stream.ends.get(n - 1) ?? 0) + data.length)
     stream.sendings.set(n, event)
@@ -232,13 +263,18 @@ export class Wire {
   }
 
   private datagramText(data: string): string {
-    return (
-      this.decoded(data) ??
-      readFrames(data)
-        ?.map(({ text }) => text)
-        .join('; ') ??
-      (asText(data) || '0 bytes')
-    )
+    return this.readDatagram(data)
+      .map((message) => this.labels.textOf(message))
+      .join('; ')
+  }
+
+  private readDatagram(data: string): readonly DecodedMessage[] {
+    if (!this.datagrams.has(data)) {
+      const decoded = this.decoded(data)
+      const whole = { text: decoded ?? (asText(data) || '0 bytes'), from: 0, to: data.length }
+      this.datagrams.set(data, (decoded === undefined ? readFrames(data) : undefined) ?? [whole])
+    }
+    return this.datagrams.get(data)!
   }
 
   /** Returns what the decoder of the scenario makes of a write. */
@@ -292,7 +328,7 @@ export class Wire {
     if (segment.type === 'tcp fin') return [[CLOSES, n]]
     return this.messagesOf(segment)
       .filter(({ first, last }) => first <= n && n <= last)
-      .map(({ message, last }) => [message.text, last])
+      .map(({ message, last }) => [this.labels.textOf(message), last])
   }
 
   private arrived(segment: Segment, stream: Stream, n: number): Ending[] {
@@ -305,18 +341,20 @@ export class Wire {
     const texts: Ending[] = []
     for (; stream.got < messages.length && messages[stream.got].last < stream.next; stream.got++) {
       const { message, last } = messages[stream.got]
-      texts.push([message.cut ? `${message.text} (the rest never came)` : message.text, last])
+      const text = this.labels.textOf(message)
+      texts.push([message.cut ? `${text} (the rest never came)` : text, last])
     }
     return segment.type === 'tcp fin' ? [...texts, [CLOSES, n]] : texts
   }
 
-  private messagesOf({ id, up }: Segment): readonly Placed[] {
+  private messagesOf({ id, up }: Pick<Segment, 'id' | 'up'>): readonly Placed[] {
     const stream = this.streams.get(`${id} ${up}`)!
     if (stream.messages !== undefined) return stream.messages
     const numbers = [...stream.parts.keys()].sort((a, b) => a - b)
     const ends: number[] = []
     let bytes = ''
     for (const n of numbers) ends.push((bytes += stream.parts.get(n)!).length)
+    const pauses = this.findPauses(stream, numbers)
     let at = 0
     // Call it with ascending positions.
     const segmentAt = (place: number): number => {
@@ -333,7 +371,7 @@ export class Wire {
       this.trace.processes.decode !== undefined &&
       this.writesOf(stream, numbers, (data) => this.decoded(data)).length > 0
     try {
-      const format = this.formatOf(id, stream.server, bytes)
+      const format = this.formatOf(id, up ? stream.receiver : stream.sender, bytes)
       stream.messages =
         (format
           ? format.read(bytes, up, () => this.askedIn(id))
@@ -342,6 +380,9 @@ export class Wire {
             : readFrames(bytes)
         )
           ?.map(checked)
+          .flatMap((message) =>
+            format === HTTP ? this.splitByWrites(message, stream, bytes, pauses) : message,
+          )
           .filter(({ text, to, from }) => text !== '' && to > from && from < bytes.length)
           .map((message) => ({
             message,
@@ -356,6 +397,38 @@ export class Wire {
       stream.messages = asSent(notDecoded(error))
     }
     return stream.messages
+  }
+
+  /** Returns the offsets in a stream at which its program has written again after some time. */
+  private findPauses(stream: Stream, numbers: readonly number[]): number[] {
+    const timeOf = (n: number): number => this.trace.get(stream.sendings.get(n)!).at
+    let offset = 0
+    return numbers.flatMap((n, i) => {
+      const begin = offset
+      offset += stream.parts.get(n)!.length
+      const [before, after] = [begin - 1, begin].map((at) => this.findWrite(stream, at))
+      const isSameWrite = before !== undefined && before.event === after?.event
+      return i > 0 && offset > begin && timeOf(n) > timeOf(numbers[i - 1]) && !isSameWrite ? begin : []
+    })
+  }
+
+  /** Divides an HTTP message at the pauses within it, so that each arrival shows only its own data. */
+  private splitByWrites(
+    message: DecodedMessage,
+    { isEnded }: Stream,
+    bytes: string,
+    pauses: readonly number[],
+  ): DecodedMessage[] {
+    const { from, to, text } = message
+    const cuts = pauses.filter((at) => at > from && at < to)
+    if (text.startsWith('WebSocket ')) return [message]
+    if (formatStartLine(bytes.slice(from, to)) !== undefined)
+      return splitHttpMessage(bytes, message, cuts, !isEnded)
+    // The body of a response without a length lasts until the connection closes.
+    return [...cuts, to].map((end, i) => {
+      const begin = cuts[i - 1] ?? from
+      return cuts.length === 0 ? message : { text: asText(bytes.slice(begin, end)), from: begin, to: end }
+    })
   }
 
   /** Returns everything that the client of a connection has sent. */
@@ -377,7 +450,7 @@ export class Wire {
     if (own !== undefined && (own.recognises?.(asked) ?? true)) return own
     const http2 = getHttp2Format()
     if (http2?.recognises(asked) === true && !bytes.startsWith('HTTP/1')) return http2
-    if (isHttpRequestStart(asked) || /^HTTP\/1/.test(bytes)) return { read: readHttpOrWebSocket }
+    if (isHttpRequestStart(asked) || /^HTTP\/1/.test(bytes)) return HTTP
     return [...this.formats.values()].find((format) => format.recognises?.(asked) === true)
   }
 }

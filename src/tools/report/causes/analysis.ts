@@ -2,6 +2,7 @@ import type { Violation } from '../../../checks/check/index.js'
 import type { Trace } from '../../../engine/trace/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import { isOverdue } from '../html/stall.js'
+import { namesRepetition } from '../operations.js'
 import type { DecodedTraffic } from '../trace-reader.js'
 import { type Cycle, findCycle } from './cycle.js'
 import { findStepsWithValues, listNamedValues } from './named-values.js'
@@ -9,6 +10,7 @@ import { type CausalPast, findCausalPast } from './past.js'
 import { findSourceLines, type SourceLine } from './source-lines.js'
 import { listSteps, type StepList } from './step-list.js'
 import type { TraceStep, Steps } from './steps.js'
+import { findOpenRequests, type OpenRequest } from './open-requests.js'
 
 /** The analysis of a failed run, before the steps to show are selected. */
 export interface FailureAnalysis extends StepList {
@@ -25,6 +27,8 @@ export interface FailureAnalysis extends StepList {
   readonly cycle: Cycle | undefined
   /** The last steps in which servers gain or lose the values that the violation names. */
   readonly followed: readonly TraceStep[]
+  /** The requests without a response at the end of the run, by node. Empty if a step has violated the check. */
+  readonly openRequests: ReadonlyMap<string, readonly OpenRequest[]>
 }
 
 export function analyzeFailure(
@@ -44,6 +48,7 @@ export function analyzeFailure(
     list.listed,
     run,
     trace.nodeIds(),
+    namesRepetition(violation),
   )
   return {
     violation,
@@ -56,5 +61,6 @@ export function analyzeFailure(
     isStuck,
     cycle,
     followed,
+    openRequests: past.ends.length === 0 ? findOpenRequests(run, trace, end) : new Map(),
   }
 }

@@ -51,12 +51,17 @@ function listScalars(value: unknown): unknown[] {
   return parts.filter((part) => typeof part !== 'object')
 }
 
-/** Returns for each value the last step in which each server gains or loses it. The rarest values come first. */
+/**
+ * Returns for each value the last step in which each server gains or loses it. The rarest values come first.
+ *
+ * @param isRepeated - whether to return the last two steps, because a server may have gained a value twice
+ */
 export function findStepsWithValues(
   values: readonly string[],
   listed: readonly TraceStep[],
   run: Steps,
   nodes: readonly string[],
+  isRepeated: boolean,
 ): TraceStep[] {
   const patterns = values.filter((value) => !nodes.includes(value)).map(toPattern)
   if (patterns.length === 0) return []
@@ -64,18 +69,23 @@ export function findStepsWithValues(
   const lastSteps = patterns
     .map((pattern) =>
       facts.flatMap(({ step, changes, input }) => {
-        const isChange = changes.some(([from, to]) => pattern.test(from) !== pattern.test(to))
-        return isChange || pattern.test(input) ? { step, isChange } : []
+        const count = (text: string): number => text.match(pattern)?.length ?? 0
+        const isChange = changes.some(([from, to]) => count(from) !== count(to))
+        return isChange || count(input) > 0 ? { step, isChange } : []
       }),
     )
     .sort((a, b) => a.length - b.length)
     .flatMap((found) => [...groupBy(found, ({ step }) => step.event.node).values()])
-    .map((own) => (own.findLast(({ isChange }) => isChange) ?? own.at(-1)!).step)
+    .flatMap((own) => {
+      const changing = own.filter(({ isChange }) => isChange)
+      return (changing.length > 0 ? changing : own).slice(isRepeated ? -2 : -1).map(({ step }) => step)
+    })
   return [...new Set(lastSteps)].slice(0, MAX_STEPS)
 }
 
 /** Returns a pattern that finds `k1`, but not `k10`. */
-const toPattern = (value: string): RegExp => new RegExp(`(?<!\\w)${escapeStringRegexp(value)}(?!\\w)`)
+const toPattern = (value: string): RegExp =>
+  new RegExp(`(?<!\\w)${escapeStringRegexp(value.trim() || value)}(?!\\w)`, 'g')
 
 interface SearchableStep {
   readonly step: TraceStep

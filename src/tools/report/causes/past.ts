@@ -3,7 +3,12 @@ import type { Operation } from '../../../checks/history/index.js'
 import type { Trace } from '../../../engine/trace/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import { parseStall } from '../html/stall.js'
-import { findCitedOperations, getClientNode, findRecoveryProbes } from '../operations.js'
+import {
+  findCitedOperations,
+  findRepeatedOperations,
+  getClientNode,
+  findRecoveryProbes,
+} from '../operations.js'
 import { roundMs } from '../values.js'
 import type { Steps, TraceStep } from './steps.js'
 
@@ -19,6 +24,8 @@ export interface CausalPast {
   readonly chain: ReadonlySet<TraceStep>
   /** The first steps of the operations that the violation is about. */
   readonly named: ReadonlySet<TraceStep>
+  /** The first steps of the operations that the violation calls repeated. */
+  readonly repeated: ReadonlySet<TraceStep>
   /** The first steps of the operations that only test whether the system has recovered. */
   readonly probes: ReadonlySet<TraceStep>
   /** The id of the last event that can have caused the violation. */
@@ -46,10 +53,11 @@ export function findCausalPast(
   const isGraded = (result.trace?.processes.grader.length ?? 0) > 0
   const chain = new Set(isGraded ? [...all.filter(({ received }) => received).slice(-4), ...ends] : ends)
   for (const { cause, event } of chain) if (cause && event.kind !== 'invoke') chain.add(cause)
-  const named = stepsOf([...judged, ...findUnansweredRequest(history, violation)])
+  const repeated = stepsOf(findRepeatedOperations(history, violation))
+  const named = new Set([...repeated, ...stepsOf([...judged, ...findUnansweredRequest(history, violation)])])
   const lastEvent = last.at(-1)?.event.id ?? Infinity
   const probes = stepsOf(findRecoveryProbes(history, plan))
-  return { ends, senders: findSenders(all, ends), steps, chain, named, probes, lastEvent }
+  return { ends, senders: findSenders(all, ends), steps, chain, named, repeated, probes, lastEvent }
 }
 
 /** Returns a function that finds the first steps of operations. The ids of recorded events are invalid in an excerpt, so it is searched by time. */
@@ -77,7 +85,7 @@ function findSenders(all: readonly TraceStep[], steps: readonly TraceStep[]): Se
 
 function findViolatingSteps(
   all: readonly TraceStep[],
-  { at, node, stepEventId: lastId = Infinity }: Violation,
+  { at, node, details, stepEventId: lastId = Infinity }: Violation,
   judged: ReadonlySet<TraceStep | undefined>,
 ): TraceStep[] {
   if (at !== undefined) {
@@ -85,8 +93,9 @@ function findViolatingSteps(
     const last = before.findLast(({ event }) => node !== undefined && event.node === node) ?? before.at(-1)
     return last === undefined ? [] : [last]
   }
-  // A violation cites a single operation when its effect is missing. Any later step may have lost that effect.
-  return judged.size < 2 ? [] : all.filter(({ ends }) => judged.has(ends))
+  // Unless its response is impossible, a violation cites a single operation when its effect is missing. Any later step may have lost that effect.
+  const hasImpossibleResponse = 'blocked' in Object([details].flat()[0])
+  return judged.size < 2 && !hasImpossibleResponse ? [] : all.filter(({ ends }) => judged.has(ends))
 }
 
 /** Returns the first request of an unanswered client, if the system did not recover. Its later requests end in the same way. */

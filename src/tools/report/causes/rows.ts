@@ -1,11 +1,13 @@
 import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 import type { ProcessFields } from '../../../engine/trace/process-log.js'
-import { groupBy, formatPlain } from '../values.js'
+import { abbreviate, groupBy, formatPlain } from '../values.js'
 import { truncateList } from './change-text.js'
 import { getRootField } from './changes.js'
 import { type Cycle, describeCycle } from './cycle.js'
+import type { Write } from './disk-contents.js'
 import { type Effect, joinEffects } from './effects.js'
 import type { Explanation } from './explanation.js'
+import type { OpenRequest } from './open-requests.js'
 import { MAX_FINAL_STATES } from './select-steps.js'
 import { canShareRow } from './step-kinds.js'
 import { type DetailLevel, StepFormatter } from './step-text.js'
@@ -42,6 +44,7 @@ const MAX_STATE_LENGTH = { compact: 120, usual: 360, all: 360 }
 /** The maximum length of the untruncated trigger, and of each effect, in the row of a key step. All effects together may be twice as long. */
 const MAX_KEY_ROW_LENGTH = 300
 const MAX_TIMERS = 4
+const MAX_OPEN_REQUESTS = 3
 /** The number of a node's last calls whose durations show how long a response may take. */
 const RECENT_CALLS = 10
 
@@ -165,7 +168,7 @@ function insertRecoveryHeading(rows: readonly Row[], { trace, run }: Explanation
 
 /** Builds a row for each process with its final state, its last change and what it waits for. Nodes mentioned by the violation come first. */
 function buildFinalStateRows(
-  { run, trace, violation, isClock, past }: Explanation,
+  { run, trace, violation, isClock, past, openRequests }: Explanation,
   format: (fields: ProcessFields) => string,
   at: number,
 ): Row[] {
@@ -178,31 +181,56 @@ function buildFinalStateRows(
       changes.flatMap((change) => (isClock(change) ? [] : getRootField(change))),
     ),
   )
+  const rankOf = (node: string): number => 2 * Number(words.has(node)) + Number(openRequests.has(node))
   return [...run.lastFields]
     .filter(([node]) => run.serverIds.has(node) || asking.has(node))
-    .sort(([a], [b]) => Number(words.has(b)) - Number(words.has(a)))
+    .sort(([a], [b]) => rankOf(b) - rankOf(a))
     .slice(0, MAX_FINAL_STATES)
     .flatMap(([node, fields]) => {
       const own = byNode.get(node) ?? []
+      const changesAny = Object.keys(fields).some((name) => changing.has(name))
       if (['crash', 'exit'].includes(own.at(-1)?.event.kind ?? ''))
         return [{ at, nodes: [node], trigger: 'final state: down', change: '' }]
-      // Omit fields that never change, which are configuration, and fields that only track the time.
-      const held = Object.entries(fields).filter(([name]) => changing.has(name))
-      const last = own.findLast(
-        (step) => step.changes.some((change) => !isClock(change)) || step.writes.length > 0,
+      // Omit fields that only track the time, and constant ones, which are configuration. If nothing changes, that may be the failure.
+      const held = Object.entries(fields).filter(
+        ([name]) => changing.has(name) || words.has(name) || !changesAny,
       )
+      const last = own.findLast(
+        ({ changes, writes }) => changes.some((change) => !isClock(change)) || writes.some(changesDisk),
+      )
+      const open = violation.waiting ? [] : (openRequests.get(node) ?? [])
       const parts = [
+        ...describeOpenRequests(open),
         held.length > 0 && format(Object.fromEntries(held)),
         last === undefined
           ? `last acted at ${Math.round(own.at(-1)?.event.at ?? 0)} ms`
           : `last changed at ${Math.round(last.event.at)} ms`,
-        describePendingWork(own, trace.processes.timers.get(node) ?? [], at),
+        describePendingWork(own, open, trace.processes.timers.get(node) ?? [], at),
       ]
       return [{ at, nodes: [node], trigger: `final state: ${parts.filter(Boolean).join(' · ')}`, change: '' }]
     })
 }
 
-function describePendingWork(steps: readonly TraceStep[], timers: readonly string[], end: number): string {
+/** Returns false for a write that only stores the same value again. */
+const changesDisk = ({ operation, changes }: Write): boolean => operation !== 'begin' && changes?.length !== 0
+
+/** Describes the oldest open request to each node. */
+function describeOpenRequests(requests: readonly OpenRequest[]): readonly string[] {
+  const texts = [...groupBy(requests, ({ message }) => message.to)].map(([to, [first, ...others]]) => {
+    const { name, content, sentAt } = first.message
+    const request = abbreviate(content === undefined ? name : `${name} ${formatPlain(content, 60)}`, 80)
+    const more = others.length === 0 ? '' : ` (and ${others.length} more)`
+    return `${first.needsResponse ? 'waits for' : 'got no response from'} ${to} since ${Math.round(sentAt)} ms: ${request}${more}`
+  })
+  return truncateList(texts, MAX_OPEN_REQUESTS)
+}
+
+function describePendingWork(
+  steps: readonly TraceStep[],
+  open: readonly OpenRequest[],
+  timers: readonly string[],
+  end: number,
+): string {
   const since = steps.findLastIndex(({ event }) => event.kind === 'start')
   const calls = steps
     .slice(since)
@@ -212,6 +240,7 @@ function describePendingWork(steps: readonly TraceStep[], timers: readonly strin
   // The last call may only be in flight, if earlier responses have taken as long.
   const isOpen =
     call !== undefined &&
+    !open.some(({ message }) => message === call) &&
     call.reply?.arrival?.kind !== 'deliver' &&
     !calls
       .slice(-RECENT_CALLS)

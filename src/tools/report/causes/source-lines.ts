@@ -4,6 +4,7 @@ import { getUserFrames } from '../../../engine/kernel/guard/calling-line.js'
 import type { Trace } from '../../../engine/trace/index.js'
 import { stripTimerSerial } from '../timer-names.js'
 import type { TraceStep, Steps } from './steps.js'
+import { groupBy } from '../values.js'
 
 /** A line of the user's code. */
 export interface SourceLine {
@@ -57,9 +58,15 @@ export function findSourceLines(trace: Trace, run: Steps): (step: TraceStep) => 
 export function findSourceFrames(trace: Trace, run: Steps): (step: TraceStep) => string | undefined {
   const effects = groupEffects(trace, run)
   const parsed = new Map<Error, Frame[]>()
-  const framesOf = ({ stack, openedAt }: Effect): Frame[] => {
-    if (!parsed.has(stack)) parsed.set(stack, openedAt ? skipAdapter(stack, openedAt) : parseFrames(stack))
-    return parsed.get(stack)!
+  let logicFiles: ReadonlySet<string> | undefined
+  const readFrames = (effect: Effect): Frame[] => {
+    if (effect.openedAt) return skipAdapter(effect.stack, effect.openedAt)
+    if (!isSleep(effect)) return parseFrames(effect.stack)
+    return skipSleepFunction(effect.stack, (logicFiles ??= findLogicFiles(effects)))
+  }
+  const framesOf = (effect: Effect): Frame[] => {
+    if (!parsed.has(effect.stack)) parsed.set(effect.stack, readFrames(effect))
+    return parsed.get(effect.stack)!
   }
   let usages: ReadonlyMap<string, LineUsage> | undefined
   const usageOf = ({ place }: Frame): LineUsage | undefined =>
@@ -126,6 +133,33 @@ function skipAdapter(stack: Error, openedAt: Error): Frame[] {
   if (direct !== -1) return frames.slice(direct)
   const awaiter = parseFrames(stack, true).find(isCaller)
   return awaiter === undefined ? frames : [awaiter]
+}
+
+/** Returns whether an effect sets a timer while it creates a promise, as `sleep`, `delay` and `withTimeout` do. */
+function isSleep({ text, stack }: Effect): boolean {
+  if (text?.startsWith('sets a timer') !== true) return false
+  const lines = stack.stack?.split('\n') ?? []
+  return lines[lines.indexOf(getUserFrames(stack)[0]) + 1]?.includes('new Promise') === true
+}
+
+/** Returns the files with a line that does more than to wait. */
+function findLogicFiles(effects: ReadonlyMap<TraceStep, readonly Effect[]>): Set<string> {
+  const others = [...effects.values()].flat().filter(({ text }) => text?.startsWith('sets a timer') !== true)
+  return new Set(
+    [...groupBy(others, ({ kind }) => kind).values()]
+      .flatMap((own) => own.slice(-SAMPLE_SIZE))
+      .flatMap(({ stack }) => parseFrames(stack).at(0)?.path ?? []),
+  )
+}
+
+/** Returns the frames of a sleep from its caller on. A file that only waits has helpers, so a `retry` in it is skipped too. */
+function skipSleepFunction(stack: Error, logicFiles: ReadonlySet<string>): Frame[] {
+  const frames = parseFrames(stack)
+  const [{ path }] = frames
+  const caller = logicFiles.has(path) ? undefined : parseFrames(stack, true).find((one) => one.path !== path)
+  if (caller !== undefined) return [caller]
+  // The first two frames are the executor of the promise, and the function that creates it. Without a caller, that is the logic itself.
+  return frames.length > 2 ? frames.slice(2) : frames
 }
 
 function sampleUsages(

@@ -8,10 +8,11 @@ import type { CausalPast } from './past.js'
 import { findSetUpSteps } from './start-up.js'
 import { detectClockFields } from './step-kinds.js'
 import type { Message, TraceStep, Steps } from './steps.js'
+import { findDisturbedSteps } from './disturbed-steps.js'
 
 /** The steps of a failed run from which a report selects. */
 export interface StepList {
-  /** All steps up to the violation, plus the later faults and operations of a small plan. The sender of every received message is included. */
+  /** All steps up to the violation, plus the later faults and operations of a small plan, unless responses are the violation. The sender of every received message is included. */
   readonly complete: readonly TraceStep[]
   /** The steps of `complete` that need their own row. */
   readonly listed: readonly TraceStep[]
@@ -19,7 +20,7 @@ export interface StepList {
   readonly pinned: ReadonlySet<TraceStep>
   /** The steps in which programs set up their connections without a problem. */
   readonly setUp: ReadonlySet<TraceStep>
-  /** Returns whether a step is a fault of a small plan, or has a message that the plan names. */
+  /** Returns whether a step is a fault of a small plan, has a message that the plan names, or has one of the few that faults have disturbed. */
   readonly isFault: (step: TraceStep) => boolean
   /** Returns whether a step begins or ends an operation of a small plan, or one that the violation names. */
   readonly isOperation: (step: TraceStep) => boolean
@@ -41,7 +42,7 @@ export function listSteps(run: Steps, past: CausalPast, plan: Plan, violation: V
   const planned = listPlannedMessages(plan)
   const isPlanned = ({ to, sending, arrival }: Message): boolean =>
     planned.has(`${arrival?.peer ?? sending?.node}>${to} ${(arrival ?? sending)?.n}`)
-  const isFault = ({ event, received, sent }: TraceStep): boolean =>
+  const isOfPlan = ({ event, received, sent }: TraceStep): boolean =>
     ['fault', 'crash', 'pause'].includes(event.kind)
       ? faults.length <= MAX_SMALL_PLAN_SIZE
       : (received !== undefined && isPlanned(received)) ||
@@ -53,11 +54,15 @@ export function listSteps(run: Steps, past: CausalPast, plan: Plan, violation: V
   }
   const steps = run.all.filter(
     (step, i) =>
-      !isDuplicate(run.all, i) && (step.event.id <= past.lastEvent || isFault(step) || isOperation(step)),
+      !isDuplicate(run.all, i) &&
+      (step.event.id <= past.lastEvent ||
+        (violation.at !== undefined && (isOfPlan(step) || isOperation(step)))),
   )
   const transits = steps.flatMap(({ received }) => (received ? [getTransitTime(received)] : []))
   const lateAfter = Math.max(MIN_LATE_MS, LATE_FACTOR * transits.sort((a, b) => a - b)[transits.length >> 1])
   const isLate = (message: Message): boolean => getTransitTime(message) > lateAfter || isPlanned(message)
+  const disturbed = new Set(findDisturbedSteps(steps, isLate, violation))
+  const isFault = (step: TraceStep): boolean => isOfPlan(step) || disturbed.has(step)
   const fatal = new Set(steps.map(({ event, previous }) => (event.kind === 'exit' ? previous : undefined)))
   const pinned = new Set([
     ...past.ends,

@@ -1,7 +1,8 @@
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import { isSocketMessage, getMessageContent, getMessageName, findSendEvent } from '../messages.js'
 import type { DecodedTraffic } from '../trace-reader.js'
-import { openEnvelope } from './envelopes.js'
+import { decodeContent, isNameless, openEnvelope } from './envelopes.js'
+import { MessageFields } from './message-fields.js'
 import type { Message, TraceStep } from './step-types.js'
 
 interface Segment {
@@ -24,6 +25,7 @@ export class StepMessages {
   /** The id of the latest send event whose message has arrived, by link. */
   private readonly latestArrived = new Map<string, number>()
   private readonly calls = new Map<string, Message>()
+  private readonly fields = new MessageFields()
 
   constructor(
     private readonly trace: Trace,
@@ -34,7 +36,10 @@ export class StepMessages {
 
   send(sending: TraceEvent, sender: TraceStep): void {
     const { id, at, node, peer, payload } = sending
-    const message = { ...toProtocolMessage(payload), sender, to: peer!, sentAt: at, sending }
+    const label = this.trace.processes.labels.get(payload)
+    const { fields } = this
+    const message = { ...toProtocolMessage(payload), label, fields, sender, to: peer!, sentAt: at, sending }
+    fields.add(message)
     this.messages.set(id, [message])
     sender.sent.push(message)
     const call = (payload as { readonly id?: unknown } | null)?.id as number
@@ -181,13 +186,15 @@ const toProgramMessage = (
 
 function toProtocolMessage(
   payload: unknown,
-): Pick<Message, 'name' | 'content' | 'isAnswer' | 'isCall' | 'isOfProgram'> {
+): Pick<Message, 'name' | 'content' | 'isAnswer' | 'isCall' | 'isOfProgram' | 'isForeign'> {
   const type = (payload as { readonly type?: unknown } | null)?.type
   const isCall = type === 'seedbed/request' || type === 'member/call'
   const isAnswer = type === 'seedbed/reply' || type === 'member/reply'
   const [name, content] = [getMessageName(payload), getMessageContent(payload)]
+  const opened = isAnswer ? { name, content: decodeContent(content) } : openEnvelope(name, content)
   return {
-    ...(isAnswer ? { name, content } : openEnvelope(name, content)),
+    ...opened,
+    isForeign: opened.name !== name || isNameless(name),
     isCall,
     isAnswer,
     isOfProgram: false,

@@ -12,7 +12,7 @@ import { type Effect, joinEffects, Priority, getChangePriority } from './effects
 import { isNameless } from './envelopes.js'
 import { shortenFrames } from './frames.js'
 import { isChangeShown, isSameChange, isValueShown } from './repeated-changes.js'
-import { getMessageKind } from './step-kinds.js'
+import { getMessageTitle, isOpaqueName, toAddressedContent } from './step-kinds.js'
 import { changesSomething } from './step-list.js'
 import type { Write } from './disk-contents.js'
 import type { Message, TraceStep } from './steps.js'
@@ -36,7 +36,7 @@ const MAX_ERROR_LENGTH = 240
 const MAX_COMPARED_SCALARS = 2_000
 
 type Context = Pick<Explanation, 'trace' | 'wire' | 'run' | 'isClock' | 'isLate'> &
-  Partial<Pick<Explanation, 'past'>>
+  Partial<Pick<Explanation, 'past' | 'hasAll'>>
 
 /** Formats the steps of one table. A message's content appears once: in the receiver's row if that is shown, otherwise in the sender's. */
 export class StepFormatter {
@@ -62,7 +62,7 @@ export class StepFormatter {
       this.connections.set(link, [...new Set(own.map(({ received }) => received!.connection))])
     this.shortener = new ValueShortener(
       steps.flatMap(({ received, changes, writes, results, sent }) => [
-        ...[received, ...sent].map((message) => message?.content),
+        ...[received, ...sent].map((message) => message && this.content(message)),
         ...changes.flatMap(({ from, to }) => [from, to]),
         ...[...writes, ...results].map(({ payload }) => payload),
       ]),
@@ -103,7 +103,7 @@ export class StepFormatter {
     const when = remarks.length === 0 ? '' : ` (${remarks.join(', ')})`
     const isDamaged = !message.isOfProgram && isCorrupted(event, trace)
     const text = isDamaged ? describeEvent(event, trace, wire, { show: this.show }) : undefined
-    return `${text ?? `← ${this.sender(step)} ${this.isSummarized(step) ? getMessageKind(message) : this.message(message)}`}${when}`
+    return `${text ?? `← ${this.sender(step)} ${this.isSummarized(step) ? this.title(message) : this.message(message)}`}${when}`
   }
 
   /** Returns whether to mark a message as overtaken. The connections of a program without visible state are independent of each other. */
@@ -115,7 +115,7 @@ export class StepFormatter {
   private isSummarized(step: TraceStep): boolean {
     const message = step.received!
     if (this.detail !== 'compact' || message.isOfProgram || this.isViolating(step)) return false
-    if (isNameless(getMessageKind(message)) || message.isAnswer || message.isOvertaken) return false
+    if (isOpaqueName(message.name) || message.isAnswer || message.isOvertaken) return false
     const hasFields = Object.keys(this.context.run.lastFields.get(step.event.node!) ?? {}).length > 0
     return !this.context.isLate(message) && (hasFields || changesSomething(step))
   }
@@ -190,11 +190,30 @@ export class StepFormatter {
     return text === '' ? [] : [`has ${text}`]
   }
 
-  message({ name, content, isOfProgram }: Message): string {
+  message(message: Message): string {
+    const { name, isOfProgram } = message
     if (isOfProgram)
       return shortenFrames(abbreviate(name, Infinity), this.limit(MAX_MESSAGE_LENGTH), MAX_MESSAGE_LENGTH)
+    const content = this.content(message)
     const text = content === undefined ? '{}' : this.show(content)
-    return text === '{}' ? name : `${name} ${text}`
+    return text === '{}' ? this.title(message) : `${this.title(message)} ${text}`
+  }
+
+  /** Returns the name of a message with its label. A process's label for a named message only repeats fields, so it is left to the figure. */
+  private title(message: Message): string {
+    const isOfMember = [message.sender?.event.node, message.to].some((node) =>
+      this.context.trace.processes.labelledMembers.has(node!),
+    )
+    return isOfMember || message.isForeign ? getMessageTitle(message) : message.name
+  }
+
+  /** Returns the content of a message. A long one loses the fields that say nothing. */
+  private content(message: Message): unknown {
+    const { content, fields } = message
+    const most = LIMITS.usual.value
+    if (fields === undefined || this.context.hasAll || formatPlain(content, most + 1).length <= most)
+      return content
+    return fields.omitUnused(toAddressedContent(message))
   }
 
   readonly show = (value: unknown): string =>
@@ -340,9 +359,10 @@ export class StepFormatter {
   private sent(step: TraceStep): Effect[] {
     const isCompact = this.detail === 'compact' && !this.isViolating(step)
     // Compact rows show only the kind of a sent message. Replies keep their content, because the caller may show no effect of it.
-    const isNamed = ({ isOfProgram, isAnswer }: Message): boolean => isCompact && !isOfProgram && !isAnswer
+    const isNamed = (one: Message): boolean =>
+      isCompact && !one.isOfProgram && !one.isAnswer && !isNameless(this.title(one))
     const keyOf = (one: Message): string =>
-      `${one.name} ${isNamed(one) ? getMessageKind(one) : formatPlain(one.content, this.limit(MAX_ERROR_LENGTH))}`
+      `${this.title(one)} ${isNamed(one) ? '' : formatPlain(this.content(one), this.limit(MAX_ERROR_LENGTH))}`
     // Between hosted programs without visible state, the receiver's row represents the send too.
     const isImplied = this.context.run.isOpaque(step.event.node) && step.received?.isOfProgram !== false
     const unseen = step.sent.filter(
@@ -354,7 +374,7 @@ export class StepFormatter {
       const isShown = same.some(({ receiver }) => this.shown.has(receiver))
       const name = first.isOfProgram
         ? abbreviate(first.name, this.limits.value + this.limits.extra)
-        : getMessageKind(first)
+        : this.title(first)
       const isLost = same.every(isDropped)
       return {
         text: this.sending(same, isNamed(first) || isShown ? name : this.message(first), isCompact),

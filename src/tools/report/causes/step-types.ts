@@ -3,6 +3,7 @@ import type { ProcessSnapshot, ViewStatus } from '../../../engine/trace/process-
 import type { Change } from './changes.js'
 import type { Write } from './disk-contents.js'
 import type { LogEntry } from './log-entries.js'
+import type { MessageFields } from './message-fields.js'
 
 /** A message between two steps. For a program, it is a whole request or answer, and not a segment. */
 export interface Message {
@@ -11,6 +12,12 @@ export interface Message {
   /** The message type. For a hosted program, the full text of the message. */
   readonly name: string
   readonly content?: unknown
+  /** The result of the `toLabel` of a process or a cluster. */
+  readonly label?: string | undefined
+  /** Whether its name is not its own `type`: it was found in an envelope, is a number, or is missing. */
+  readonly isForeign?: boolean
+  /** The fields of all messages of the run, except those of programs. */
+  readonly fields?: MessageFields
   readonly isOfProgram: boolean
   /** Whether it is the reply to a call, or data from the server of a connection. */
   readonly isAnswer: boolean

@@ -3,6 +3,8 @@ import type { Trace } from '../../../engine/trace/index.js'
 import { isRecord } from '../causes/changes.js'
 import type { Message } from '../causes/steps.js'
 import { abbreviate, formatPlain } from '../values.js'
+import { isNameless } from '../causes/envelopes.js'
+import { getMessageTitle, toAddressedContent } from '../causes/step-kinds.js'
 
 const MAX_LABEL_LENGTH = 40
 const MAX_PARTS = 40
@@ -105,8 +107,12 @@ export function createInstanceMarker(
 }
 
 /** Returns the name of a message with what `toLabel` has said about it, or else with its fields. */
-export function labelMessage({ name, content, isOfProgram, sending }: Message, trace: Trace): string {
+export function labelMessage(message: Message, trace: Trace): string {
+  const { name, content, isOfProgram, isForeign, label, fields } = message
   if (isOfProgram) return labelProgramMessage(name)
-  const label = sending && trace.processes.labels.get(sending.payload)
-  return label === undefined ? formatLabel(name, content, trace.nodeIds()) : withDetails(name, label)
+  if (label !== undefined) return withDetails(getMessageTitle(message), '')
+  const whole = formatLabel(name, content, trace.nodeIds())
+  if (fields === undefined || (!isForeign && !whole.endsWith('…)'))) return whole
+  const differing = fields.omitConstant(toAddressedContent(message))
+  return differing === undefined && isNameless(name) ? whole : formatLabel(name, differing, trace.nodeIds())
 }

@@ -11,6 +11,7 @@ import { abbreviate, selectNearest } from '../values.js'
 import type { Effect, InspectorData, InspectedStep, InspectedChange } from './inspected-data.js'
 import { type SourceReader, SourceFileTable } from './sources.js'
 import { diffStates, prettyPrint } from './whole-values.js'
+import { getMessageTitle } from '../causes/step-kinds.js'
 
 /** The limit on steps near the selected time, and again on their senders. Steps that explain the violation, or that the figure shows, do not count. */
 const MAX_STEPS = 1_000
@@ -174,10 +175,10 @@ class InspectorDataBuilder {
   }
 
   private sending(step: TraceStep, message: Pick<Message, 'name' | 'to'> & Partial<Message>): Effect {
-    const { name, content, to, arrival, receiver } = message
+    const { content, to, arrival, receiver } = message
     const lost = arrival?.kind === 'drop' ? ` (lost: ${String(arrival.payload)})` : ''
     return {
-      text: `sends ${abbreviate(name, PREVIEW_LENGTH)} to ${to}${lost}`,
+      text: `sends ${abbreviate(getMessageTitle(message), PREVIEW_LENGTH)} to ${to}${lost}`,
       value: this.valueOf(content, step),
       receiver: this.indexes.get(receiver),
     }
@@ -197,7 +198,7 @@ class InspectorDataBuilder {
     const changes = diffStates(before, after)
     const { trace, wire } = this.context
     const title = received
-      ? `receives ${abbreviate(received.name, 60)} from ${event.peer}`
+      ? `receives ${abbreviate(getMessageTitle(received), 60)} from ${event.peer}`
       : (describeEvent(event, trace, wire) ?? (kind === 'wake' ? 'ends a wait' : kind))
     return {
       id,

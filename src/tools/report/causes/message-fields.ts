@@ -1,0 +1,113 @@
+/** Compares the messages of a run, to find the fields that tell them apart. */
+import { isSameData } from '../../../engine/input/same-data.js'
+import { isRecord } from './changes.js'
+import type { NamedContent } from './envelopes.js'
+
+/** The maximum number of levels, and of fields in one level, that are compared. A larger object is compared as a whole. */
+const MAX_DEPTH = 5
+const MAX_FIELDS = 40
+
+/** The first value that was seen at a path. */
+interface Sample {
+  readonly value: unknown
+  isConstant: boolean
+  count: number
+}
+
+/** A message, and the nodes between which it travels. */
+export interface AddressedContent extends NamedContent {
+  readonly from?: string | undefined
+  readonly to?: string | undefined
+}
+
+const SENDER_FIELD = /^(?:from|src|source|sender)(?:_?id)?$/i
+const RECEIVER_FIELD = /^(?:to|de?st|destination|target|receiver|recipient)(?:_?id)?$/i
+
+const isOpenable = (value: unknown, depth: number): value is Readonly<Record<string, unknown>> =>
+  isRecord(value) &&
+  depth < MAX_DEPTH &&
+  Object.keys(value).length > 0 &&
+  Object.keys(value).length <= MAX_FIELDS
+
+const isDefault = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null ? Object.keys(value).length === 0 : !value
+
+export class MessageFields {
+  /** The samples of each field, by its path: among all messages, and among those of each kind. */
+  private readonly ofAll = new Map<string, Sample>()
+  private readonly ofKinds = new Map<string, Map<string, Sample>>()
+  private readonly kinds = new Set<string>()
+  /** The messages that have not been compared yet. Most runs never need a comparison. */
+  private readonly added: NamedContent[] = []
+
+  add(message: NamedContent): void {
+    this.added.push(message)
+  }
+
+  /**
+   * Returns the content of a message without the fields that say nothing: its sender and receiver, and the fields that most kinds have,
+   * but that are always empty in this kind. A format such as protobuf has all fields in every message.
+   */
+  omitUnused(message: AddressedContent): unknown {
+    return this.select(message, () => true)
+  }
+
+  /** Like `omitUnused`, but also omits the fields that have the same value in all messages. */
+  omitConstant(message: AddressedContent): unknown {
+    return this.select(message, ({ isConstant, count }) => !isConstant || count === 1)
+  }
+
+  private select(
+    { name, content, from, to }: AddressedContent,
+    isKept: (sample: Sample) => boolean,
+  ): unknown {
+    for (const one of this.added.splice(0)) this.compare(one.name, one.content, '', 0)
+    const visit = (value: unknown, path: string, field: string, depth: number): unknown => {
+      if (isOpenable(value, depth)) {
+        const parts = Object.entries(value)
+          .map(([key, part]) => [key, visit(part, `${path}.${key}`, key, depth + 1)] as const)
+          .filter(([, part]) => part !== undefined)
+        // An envelope without fields of its own is replaced by its message.
+        if (
+          depth === 0 &&
+          parts.length === 1 &&
+          isRecord(parts[0][1]) &&
+          /^(?:message|msg)$/.test(parts[0][0])
+        )
+          return parts[0][1]
+        return parts.length === 0 ? undefined : Object.fromEntries(parts)
+      }
+      const sample = this.ofAll.get(path)
+      if (depth === 0 || sample === undefined) return value
+      const isAddress =
+        (value === from && SENDER_FIELD.test(field)) || (value === to && RECEIVER_FIELD.test(field))
+      return isAddress || this.isUnused(name, path) || !isKept(sample) ? undefined : value
+    }
+    return visit(content, '', '', 0)
+  }
+
+  private isUnused(name: string, path: string): boolean {
+    const byKind = this.ofKinds.get(path)!
+    const own = byKind.get(name)
+    const isShared = byKind.size > Math.max(1, this.kinds.size / 2)
+    return isShared && own !== undefined && own.isConstant && isDefault(own.value)
+  }
+
+  private compare(name: string, value: unknown, path: string, depth: number): void {
+    if (isOpenable(value, depth)) {
+      this.kinds.add(name)
+      for (const [key, part] of Object.entries(value)) this.compare(name, part, `${path}.${key}`, depth + 1)
+      return
+    }
+    if (!this.ofKinds.has(path)) this.ofKinds.set(path, new Map())
+    addSample(this.ofAll, path, value)
+    addSample(this.ofKinds.get(path)!, name, value)
+  }
+}
+
+function addSample(samples: Map<string, Sample>, key: string, value: unknown): void {
+  const sample = samples.get(key)
+  if (sample === undefined) return void samples.set(key, { value, isConstant: true, count: 1 })
+  sample.count++
+  sample.isConstant &&= isSameData(sample.value, value)
+}
