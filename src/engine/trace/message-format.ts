@@ -42,6 +42,18 @@ export function asText(bytes: string): string {
   }
 }
 
+/** Like `asText`, but adds the first bytes of binary data, which often have the kind of a message. They end before any text, which may be a secret. */
+export function describeBytes(bytes: string): string {
+  const text = asText(bytes)
+  if (text !== `${bytes.length} bytes`) return text
+  const header = bytes
+    .slice(0, 10)
+    .split(/[ -~]{3}/, 1)[0]
+    .slice(0, 8)
+  const hex = Array.from(header, (byte) => byte.charCodeAt(0).toString(16).padStart(2, '0')).join('')
+  return hex === '' ? text : `${text} 0x${hex}${header.length < bytes.length ? '…' : ''}`
+}
+
 const percentEncode = (byte: string): string => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`
 
 /** The key under which a server's process factory holds its protocol decoder. Unlike a WeakMap, it works if this module is loaded twice. */

@@ -44,7 +44,7 @@ export function getMessageContent(message: unknown): unknown {
   if (type === 'member/reply')
     return (rest.error as Error | undefined)?.message ?? rest.refused ?? rest.result
   if (isSocketMessage(message)) return typeof rest.data === 'string' ? extractBodyText(rest.data) : undefined
-  return rest
+  return typeof type === 'string' ? rest : message
 }
 
 /** Returns whether a message is a segment or a datagram of a hosted program. */

@@ -1,6 +1,6 @@
 import type { RunResult } from 'seedbed'
 import type { Failure, Shrunk } from 'seedbed/search'
-import type { TraceEvent } from 'seedbed/trace'
+import type { Trace, TraceEvent } from 'seedbed/trace'
 import { formatValue } from '../../engine/input/index.js'
 import {
   formatDifferentBugNote,
@@ -11,13 +11,15 @@ import {
   type ExplanationLines,
 } from '../campaign/explanation-layout.js'
 import { buildExplanation } from '../campaign/failure-record.js'
-import { isSocketMessage, getMessageContent, getMessageName } from '../report/messages.js'
+import { isSocketMessage, findSentPayload } from '../report/messages.js'
 import { describePlace } from '../report/text/violation-place.js'
 import { isZeroDelayTimer } from '../report/timer-names.js'
 import { abbreviate } from '../report/values.js'
 import { getStorageLabel } from '../../engine/kernel/storage-event.js'
 import { describeFailingPlan } from '../campaign/plan-lines.js'
 import { advise } from '../files/advise.js'
+import { toProtocolMessage } from '../report/causes/step-messages.js'
+import { getMessageTitle } from '../report/causes/step-kinds.js'
 
 /** The data from which a failing test's message is built. */
 interface FailureDetails {
@@ -147,7 +149,7 @@ function describeViolatingEvent(
     event === undefined ||
     isSocketMessage(event.payload) ||
     (event.kind === 'timeout' && isZeroDelayTimer(event.payload))
-  return isInternal ? when : `${when}: ${describeEvent(event)}`
+  return isInternal ? when : `${when}: ${describeEvent(event, result!.trace!)}`
 }
 
 const STEP_START_KINDS: ReadonlySet<TraceEvent['kind']> = new Set([
@@ -163,10 +165,11 @@ function findLastStepStart(events: readonly TraceEvent[], at: number, node: stri
   return events.findLast((event) => event.node === node && event.at <= at && STEP_START_KINDS.has(event.kind))
 }
 
-function describeEvent({ kind, peer, payload }: TraceEvent): string {
+function describeEvent(event: TraceEvent, trace: Trace): string {
+  const { kind, peer, payload } = event
   switch (kind) {
     case 'deliver':
-      return `${formatPayload(payload)} from ${peer}`
+      return `${formatPayload(payload, findLabel(event, trace))} from ${peer}`
     case 'timeout':
       return getStorageLabel(payload) ?? `its timer ${formatValue(payload)}`
     case 'invoke':
@@ -179,9 +182,14 @@ function describeEvent({ kind, peer, payload }: TraceEvent): string {
 }
 
 /** Formats a network message as its name and contents, without the request or response wrapper that `env.call` adds. */
-function formatPayload(payload: unknown): string {
-  const content = getMessageContent(payload)
-  return content === undefined
-    ? getMessageName(payload)
-    : `${getMessageName(payload)} ${abbreviate(content, 160)}`
+function formatPayload(payload: unknown, label: string | undefined): string {
+  const { name, content } = toProtocolMessage(payload)
+  const title = getMessageTitle({ name, label })
+  return content === undefined ? title : `${title} ${abbreviate(content, 160)}`
 }
+
+/** Returns the label that a cluster has given a message. */
+const findLabel = (event: TraceEvent, trace: Trace): string | undefined =>
+  trace.processes.labelledMembers.has(event.node!)
+    ? trace.processes.labels.get(findSentPayload(event, trace))
+    : undefined

@@ -2,6 +2,7 @@ import { formatValue, findThrowLocation, appendLocation } from '../../../engine/
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import {
   asText,
+  describeBytes,
   type DecodedMessage,
   getHttp2Format,
   type MessageFormat,
@@ -271,7 +272,7 @@ export class Wire {
   private readDatagram(data: string): readonly DecodedMessage[] {
     if (!this.datagrams.has(data)) {
       const decoded = this.decoded(data)
-      const whole = { text: decoded ?? (asText(data) || '0 bytes'), from: 0, to: data.length }
+      const whole = { text: decoded ?? (describeBytes(data) || '0 bytes'), from: 0, to: data.length }
       this.datagrams.set(data, (decoded === undefined ? readFrames(data) : undefined) ?? [whole])
     }
     return this.datagrams.get(data)!
@@ -365,7 +366,7 @@ export class Wire {
       this.writesOf(
         stream,
         numbers,
-        (data) => this.decoded(data) ?? extractBodyText(data)?.replace(/^/, () => remark),
+        (data) => this.decoded(data) ?? describeWrite(data)?.replace(/^/, () => remark),
       )
     const hasDecoder = (): boolean =>
       this.trace.processes.decode !== undefined &&
@@ -482,6 +483,9 @@ const bufferOf = (data: string): Uint8Array =>
 
 const notDecoded = (error: unknown): string =>
   `(not decoded: ${appendLocation(error instanceof Error ? error.message : String(error), findThrowLocation(error))}) `
+
+const describeWrite = (data: string): string | undefined =>
+  formatStartLine(data) === undefined ? describeBytes(data) : extractBodyText(data)
 
 function damagedText(segment: unknown): string {
   const { data } = (segment ?? {}) as { readonly data?: unknown }

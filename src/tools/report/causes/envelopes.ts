@@ -1,5 +1,5 @@
 /** Finds the kind of a message that has no type name of its own, such as `vote` in `{ request: { type: 'vote' } }`, or `type 5` in `[5, { term: 2 }]`. */
-import { asText } from '../../../engine/trace/message-format.js'
+import { asText, describeBytes } from '../../../engine/trace/message-format.js'
 import { isTypeName, pickMessageNameField } from '../values.js'
 import { isRecord } from './changes.js'
 
@@ -51,7 +51,7 @@ function findInner(value: unknown, depth: number, isStrict: boolean): NamedConte
   return isStrict ? undefined : findInOtherFields(value, depth)
 }
 
-const omit = ({ ...fields }: Fields, name: string): Fields =>
+const omit = (fields: Fields, name: string): Fields =>
   Object.fromEntries(Object.entries(fields).filter(([field]) => field !== name))
 
 const isKindNumber = (value: unknown): value is number =>
@@ -119,7 +119,7 @@ function addEnvelope({ name, content }: NamedContent, envelope: Fields, field: s
   return { name, content: canMerge ? { ...content, ...others } : { ...envelope, [field]: content } }
 }
 
-/** Returns the value in a JSON text or in its bytes, and any other value unchanged. */
+/** Returns the value in a JSON text or in its bytes, a description of other bytes, and any other value unchanged. */
 export function decodeContent(value: unknown): unknown {
   // A member's `Buffer` travels as `{ bytes }`.
   const data = isRecord(value) && Object.keys(value).join() === 'bytes' ? value.bytes : value
@@ -132,7 +132,7 @@ export function decodeContent(value: unknown): unknown {
     // A header of one byte is too short for a length, so it is the kind.
     if (parsed !== undefined) return start === 1 ? [bytes[0], parsed] : parsed
   }
-  return /^[ -~\n]+$/.test(text) ? text : value
+  return describeBytes(text)
 }
 
 function parseJson(text: string): unknown {

@@ -1,17 +1,23 @@
 /** Compares the messages of a run, to find the fields that tell them apart. */
 import { isSameData } from '../../../engine/input/same-data.js'
 import { isRecord } from './changes.js'
-import type { NamedContent } from './envelopes.js'
+import { isNameless, type NamedContent } from './envelopes.js'
 
 /** The maximum number of levels, and of fields in one level, that are compared. A larger object is compared as a whole. */
 const MAX_DEPTH = 5
 const MAX_FIELDS = 40
 
-/** The first value that was seen at a path. */
+/** A field with more values is an id or a time rather than a kind. */
+const MAX_KINDS = 24
+
+/** The values that were seen at a path. */
 interface Sample {
-  readonly value: unknown
-  isConstant: boolean
+  last: unknown
   count: number
+  /** The number of values that differ from the one before. */
+  changes: number
+  /** The distinct values, up to one more than `MAX_KINDS`. */
+  readonly values: Set<unknown>
 }
 
 /** A message, and the nodes between which it travels. */
@@ -37,6 +43,7 @@ export class MessageFields {
   private readonly ofAll = new Map<string, Sample>()
   private readonly ofKinds = new Map<string, Map<string, Sample>>()
   private readonly kinds = new Set<string>()
+  private readonly variants = new Set<string>()
   /** The messages that have not been compared yet. Most runs never need a comparison. */
   private readonly added: NamedContent[] = []
 
@@ -54,19 +61,36 @@ export class MessageFields {
 
   /** Like `omitUnused`, but also omits the fields that have the same value in all messages. */
   omitConstant(message: AddressedContent): unknown {
-    return this.select(message, ({ isConstant, count }) => !isConstant || count === 1)
+    return this.select(message, ({ changes, count }) => changes > 0 || count === 1)
+  }
+
+  /** Returns the only field of a nameless message that has an object, if other messages have another one. A union has its kind there. */
+  findVariant({ name, content }: NamedContent): string | undefined {
+    this.compareAdded()
+    return isNameless(name) && this.variants.size > 1 ? findOnlyObjectField(content) : undefined
+  }
+
+  private compareAdded(): void {
+    for (const { name, content } of this.added.splice(0)) {
+      this.compare(name, content, '', 0)
+      const variant = isNameless(name) ? findOnlyObjectField(content) : undefined
+      if (variant !== undefined) this.variants.add(variant)
+    }
   }
 
   private select(
     { name, content, from, to }: AddressedContent,
     isKept: (sample: Sample) => boolean,
   ): unknown {
-    for (const one of this.added.splice(0)) this.compare(one.name, one.content, '', 0)
+    this.compareAdded()
     const visit = (value: unknown, path: string, field: string, depth: number): unknown => {
       if (isOpenable(value, depth)) {
         const parts = Object.entries(value)
           .map(([key, part]) => [key, visit(part, `${path}.${key}`, key, depth + 1)] as const)
           .filter(([, part]) => part !== undefined)
+        // Without a name, the field that most likely has the kind comes first.
+        if (isNameless(name))
+          parts.sort(([a], [b]) => this.rateAsKind(`${path}.${b}`) - this.rateAsKind(`${path}.${a}`))
         // An envelope without fields of its own is replaced by its message.
         if (
           depth === 0 &&
@@ -86,11 +110,17 @@ export class MessageFields {
     return visit(content, '', '', 0)
   }
 
+  /** A kind has few values, and changes between a request and its response. */
+  private rateAsKind(path: string): number {
+    const sample = this.ofAll.get(path)
+    return sample === undefined || sample.values.size > MAX_KINDS ? 0 : sample.changes
+  }
+
   private isUnused(name: string, path: string): boolean {
     const byKind = this.ofKinds.get(path)!
     const own = byKind.get(name)
     const isShared = byKind.size > Math.max(1, this.kinds.size / 2)
-    return isShared && own !== undefined && own.isConstant && isDefault(own.value)
+    return isShared && own !== undefined && own.changes === 0 && isDefault(own.last)
   }
 
   private compare(name: string, value: unknown, path: string, depth: number): void {
@@ -105,9 +135,17 @@ export class MessageFields {
   }
 }
 
+function findOnlyObjectField(content: unknown): string | undefined {
+  const fields = isRecord(content) ? Object.keys(content).filter((key) => isRecord(content[key])) : []
+  return fields.length === 1 ? fields[0] : undefined
+}
+
 function addSample(samples: Map<string, Sample>, key: string, value: unknown): void {
   const sample = samples.get(key)
-  if (sample === undefined) return void samples.set(key, { value, isConstant: true, count: 1 })
+  if (sample === undefined)
+    return void samples.set(key, { last: value, count: 1, changes: 0, values: new Set([value]) })
   sample.count++
-  sample.isConstant &&= isSameData(sample.value, value)
+  if (!isSameData(sample.last, value)) sample.changes++
+  if (sample.values.size <= MAX_KINDS) sample.values.add(value)
+  sample.last = value
 }

@@ -4,7 +4,6 @@ import { abbreviate, groupBy, formatPlain } from '../values.js'
 import { truncateList } from './change-text.js'
 import { getRootField } from './changes.js'
 import { type Cycle, describeCycle } from './cycle.js'
-import type { Write } from './disk-contents.js'
 import { type Effect, joinEffects } from './effects.js'
 import type { Explanation } from './explanation.js'
 import type { OpenRequest } from './open-requests.js'
@@ -195,24 +194,25 @@ function buildFinalStateRows(
       const held = Object.entries(fields).filter(
         ([name]) => changing.has(name) || words.has(name) || !changesAny,
       )
-      const last = own.findLast(
-        ({ changes, writes }) => changes.some((change) => !isClock(change)) || writes.some(changesDisk),
-      )
       const open = violation.waiting ? [] : (openRequests.get(node) ?? [])
       const parts = [
         ...describeOpenRequests(open),
         held.length > 0 && format(Object.fromEntries(held)),
-        last === undefined
-          ? `last acted at ${Math.round(own.at(-1)?.event.at ?? 0)} ms`
-          : `last changed at ${Math.round(last.event.at)} ms`,
+        describeLastActivity(own, isClock),
         describePendingWork(own, open, trace.processes.timers.get(node) ?? [], at),
       ]
       return [{ at, nodes: [node], trigger: `final state: ${parts.filter(Boolean).join(' · ')}`, change: '' }]
     })
 }
 
-/** Returns false for a write that only stores the same value again. */
-const changesDisk = ({ operation, changes }: Write): boolean => operation !== 'begin' && changes?.length !== 0
+/** Says when a node has last changed its state, or else its disk. Storing the same value again changes nothing. */
+function describeLastActivity(steps: readonly TraceStep[], isClock: Explanation['isClock']): string {
+  const changing = steps.findLast(({ changes }) => changes.some((change) => !isClock(change)))
+  if (changing) return `last changed at ${Math.round(changing.event.at)} ms`
+  const writing = steps.findLast(({ writes }) => writes.some(({ changes }) => changes?.length !== 0))
+  if (writing) return `last wrote new data at ${Math.round(writing.event.at)} ms`
+  return `last acted at ${Math.round(steps.at(-1)?.event.at ?? 0)} ms`
+}
 
 /** Describes the oldest open request to each node. */
 function describeOpenRequests(requests: readonly OpenRequest[]): readonly string[] {

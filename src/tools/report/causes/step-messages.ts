@@ -184,7 +184,7 @@ const toProgramMessage = (
   isClosing: type === 'tcp fin' && !name.includes(';'),
 })
 
-function toProtocolMessage(
+export function toProtocolMessage(
   payload: unknown,
 ): Pick<Message, 'name' | 'content' | 'isAnswer' | 'isCall' | 'isOfProgram' | 'isForeign'> {
   const type = (payload as { readonly type?: unknown } | null)?.type

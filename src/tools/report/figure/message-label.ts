@@ -114,5 +114,6 @@ export function labelMessage(message: Message, trace: Trace): string {
   const whole = formatLabel(name, content, trace.nodeIds())
   if (fields === undefined || (!isForeign && !whole.endsWith('…)'))) return whole
   const differing = fields.omitConstant(toAddressedContent(message))
-  return differing === undefined && isNameless(name) ? whole : formatLabel(name, differing, trace.nodeIds())
+  const kind = fields.findVariant(message) ?? name
+  return differing === undefined && isNameless(kind) ? whole : formatLabel(kind, differing, trace.nodeIds())
 }
