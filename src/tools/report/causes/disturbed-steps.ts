@@ -1,10 +1,14 @@
 /** Finds the steps with messages that were lost, held or duplicated, if they are few enough to show. */
 import type { Violation } from '../../../checks/check/index.js'
+import type { TraceEvent } from '../../../engine/trace/index.js'
+import type { Plan } from '../../../runs/run/index.js'
 import { groupBy } from '../values.js'
 import type { Message, TraceStep } from './step-types.js'
 
 /** The maximum number of steps whose messages have met the same fate. */
 const MAX_STEPS_PER_FATE = 3
+/** In a plan with more faults, some reason is rare by chance. All its losses then count as one fate. */
+const MAX_DISTINGUISHED_FAULTS = 5
 
 interface Disturbance {
   readonly step: TraceStep
@@ -17,13 +21,16 @@ export function findDisturbedSteps(
   steps: readonly TraceStep[],
   isLate: (message: Message) => boolean,
   violation: Violation,
+  { faults }: Plan,
 ): TraceStep[] {
   const words = new Set(violation.message.match(/[\w-]+/g))
+  const getReason = ({ payload }: TraceEvent): string =>
+    faults.length <= MAX_DISTINGUISHED_FAULTS ? String(payload) : 'lost'
   const all = steps.flatMap((step): Disturbance[] => {
     const { received, sent } = step
     const fate = received && (received.repeat ?? (isLate(received) ? 'late' : undefined))
     const losses = sent.flatMap((message) =>
-      message.arrival?.kind === 'drop' ? { step, message, fate: String(message.arrival.payload) } : [],
+      message.arrival?.kind === 'drop' ? { step, message, fate: getReason(message.arrival) } : [],
     )
     return received && fate ? [{ step, message: received, fate }, ...losses] : losses
   })

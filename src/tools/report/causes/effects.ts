@@ -20,12 +20,17 @@ export interface Effect {
 
 /** Prefers the changes that most often explain a violation: another role or state, lost or overwritten data, and a number that falls. */
 export function getChangePriority({ kind, from, to, index, isOnDisk }: Change): Priority {
+  if (isRandomNumber(to)) return Priority.low
   const isTransition = typeof from === 'string' && typeof to === 'string'
   const isErased = kind === 'set' && (to ?? null) === null && typeof from === 'object' && from !== null
   const losesData =
     isErased || (kind !== 'add' && index !== undefined) || (typeof to === 'number' && Number(from) > to)
   return isTransition || losesData || isOnDisk ? Priority.high : Priority.normal
 }
+
+/** Returns whether a number has more decimals than a time or an amount, as a randomized deadline has. */
+const isRandomNumber = (value: unknown): boolean =>
+  typeof value === 'number' && /\.\d{5}/.test(String(Number(value.toPrecision(12))))
 
 export function joinEffects(effects: readonly Effect[]): string {
   return [...groupBy(effects, (effect) => effect.group ?? effect)]

@@ -61,7 +61,7 @@ export function listSteps(run: Steps, past: CausalPast, plan: Plan, violation: V
   const transits = steps.flatMap(({ received }) => (received ? [getTransitTime(received)] : []))
   const lateAfter = Math.max(MIN_LATE_MS, LATE_FACTOR * transits.sort((a, b) => a - b)[transits.length >> 1])
   const isLate = (message: Message): boolean => getTransitTime(message) > lateAfter || isPlanned(message)
-  const disturbed = new Set(findDisturbedSteps(steps, isLate, violation))
+  const disturbed = new Set(findDisturbedSteps(steps, isLate, violation, plan))
   const isFault = (step: TraceStep): boolean => isOfPlan(step) || disturbed.has(step)
   const fatal = new Set(steps.map(({ event, previous }) => (event.kind === 'exit' ? previous : undefined)))
   const pinned = new Set([
