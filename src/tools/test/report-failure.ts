@@ -121,7 +121,7 @@ async function saveAndDescribeFailure(
   notes: NotesByHeading,
 ): Promise<Omit<FailedTestOutcome, 'verdict'>> {
   const { job, files } = place
-  const { failure, story } = kept.shrunk ?? kept
+  const { failure } = kept.shrunk ?? kept
   const { shrunk } = kept
   const home = await findReplayModule(place)
   const isLeftOut =
@@ -132,6 +132,9 @@ async function saveAndDescribeFailure(
   const file = files.write(failure, home)
   const command = chooseReplayCommand(failure, { file, isStored, hasModule: home !== undefined }, place)
   const result = await rerunForReport(failure, job)
+  // A campaign explains an unshrunk run of programs from a light trace, which lacks source lines and labels.
+  const story =
+    shrunk === undefined && result?.trace?.processes.assignments ? undefined : (shrunk ?? kept).story
   const message = formatFailureMessage({
     ...{ failure, result, story, file, command, shrunk, shrunkMs: shrunk?.stop?.afterMs },
     notes: {

@@ -257,7 +257,7 @@ test('a stored regression re-enables a check whose failure is no longer marked a
   await expect(check(tested, { ...options, accepted: ['one-leader: any violation'] })).rejects.toThrow(
     'solvent',
   )
-  await expect(check(withRivals(), options)).rejects.toThrow(/violates one-leader.*it was found before/s)
+  await expect(check(withRivals(), options)).rejects.toThrow(/violates one-leader.*was stored for solvent/s)
 })
 
 test('the stored regression of a renamed test fails that test even if it now violates a different check', async () => {
@@ -265,7 +265,9 @@ test('the stored regression of a renamed test fails that test even if it now vio
   const named = (name) => ({ ...options, name, position: { id: name, tests: [name] } })
   await expect(check(withRivals(), named('old'))).rejects.toThrow('violates one-leader')
   const changed = variant(withRivals(), { name: 'lock', checks: [ensure('other', () => false)] })
-  await expect(check(changed, named('new'))).rejects.toThrow(/violates other.*found before by "old"/s)
+  await expect(check(changed, named('new'))).rejects.toThrow(
+    /violates other.*this violation is new: a plan that was stored by "old" for one-leader/s,
+  )
 })
 
 test.each([
@@ -283,7 +285,9 @@ test.each([
     name: 'lock',
     ...renamed,
   })
-  await expect(check(throws, { ...options, store: false })).rejects.toThrow(/a wrong fix.*found before/s)
+  await expect(check(throws, { ...options, store: false })).rejects.toThrow(
+    /a wrong fix.*this violation is new/s,
+  )
 })
 
 test('the stored plan of another test fails this one only with a failure that is not known', async () => {
@@ -294,7 +298,9 @@ test('the stored plan of another test fails this one only with a failure that is
   writeFileSync(`${options.file}.seedbed.json`, readFileSync(`${other.file}.seedbed.json`))
   await check(withRivals(), options)
   const insolvent = withRivals((server) => server.balance--)
-  await expect(check(insolvent, options)).rejects.toThrow(/violates solvent.*found before by "other"/s)
+  await expect(check(insolvent, options)).rejects.toThrow(
+    /violates solvent.*was stored by "other" for one-leader/s,
+  )
 })
 
 test('an interrupted test records no known failures', async () => {

@@ -17,7 +17,8 @@ export interface OpenRequest {
 /** Returns the open requests of each running node, the oldest first. @param end - the end of the run, ms */
 export function findOpenRequests(run: Steps, trace: Trace, end: number): Map<string, OpenRequest[]> {
   const timedOut = new Set<number | undefined>()
-  for (const { kind, cause } of trace) if (kind === 'wake') timedOut.add(cause)
+  for (const { id, kind, cause } of trace)
+    if (kind === 'wake' && !trace.processes.staleWakes.has(id)) timedOut.add(cause)
   const isOpenCall = ({ isCall, reply, sending }: Message): boolean =>
     isCall === true &&
     reply?.arrival?.kind !== 'deliver' &&

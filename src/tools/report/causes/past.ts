@@ -60,15 +60,16 @@ export function findCausalPast(
   return { ends, senders: findSenders(all, ends), steps, chain, named, repeated, probes, lastEvent }
 }
 
-/** Returns a function that finds the first steps of operations. The ids of recorded events are invalid in an excerpt, so it is searched by time. */
+/** Returns a function that finds the first steps of operations. An excerpt, and the light trace of a campaign's run, lack their ids, so they are searched by time. */
 function createInvocationFinder(
   run: Steps,
   { processes }: Trace,
 ): (operations: Iterable<Operation>) => Set<TraceStep> {
-  const invocations = run.isExcerpt ? run.all.filter(({ event }) => event.kind === 'invoke') : []
+  const lacksIds = run.isExcerpt || processes.invocations.size === 0
+  const invocations = lacksIds ? run.all.filter(({ event }) => event.kind === 'invoke') : []
   const byTime = new Map(invocations.map((step) => [`${step.event.node} ${step.event.at}`, step]))
   const find = ({ id, process, invoked }: Operation): TraceStep | undefined =>
-    run.isExcerpt
+    lacksIds
       ? byTime.get(`${getClientNode(process)} ${roundMs(invoked)}`)
       : run.stepOf(processes.invocations.get(id) ?? -1)
   return (operations) => new Set([...operations].flatMap((operation) => find(operation) ?? []))

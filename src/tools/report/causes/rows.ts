@@ -8,7 +8,7 @@ import { type Effect, joinEffects } from './effects.js'
 import type { Explanation } from './explanation.js'
 import type { OpenRequest } from './open-requests.js'
 import { MAX_FINAL_STATES } from './select-steps.js'
-import { canShareRow } from './step-kinds.js'
+import { canShareRow, getMessageTitle } from './step-kinds.js'
 import { type DetailLevel, StepFormatter } from './step-text.js'
 import type { SourceLine } from './source-lines.js'
 import type { TraceStep } from './steps.js'
@@ -217,8 +217,11 @@ function describeLastActivity(steps: readonly TraceStep[], isClock: Explanation[
 /** Describes the oldest open request to each node. */
 function describeOpenRequests(requests: readonly OpenRequest[]): readonly string[] {
   const texts = [...groupBy(requests, ({ message }) => message.to)].map(([to, [first, ...others]]) => {
-    const { name, content, sentAt } = first.message
-    const request = abbreviate(content === undefined ? name : `${name} ${formatPlain(content, 60)}`, 80)
+    const { content, sentAt } = first.message
+    const request = abbreviate(
+      `${getMessageTitle(first.message)} ${formatPlain(content ?? {}, 60)}`.replace(/ {}$/, ''),
+      80,
+    )
     const more = others.length === 0 ? '' : ` (and ${others.length} more)`
     return `${first.needsResponse ? 'waits for' : 'got no response from'} ${to} since ${Math.round(sentAt)} ms: ${request}${more}`
   })

@@ -5,6 +5,7 @@ import {
   checkLinearizability,
   checkStaleReads,
   checkTotalQueue,
+  counter,
   kv,
   type Model,
   queue,
@@ -219,5 +220,32 @@ describe('the claim that nothing has written a value', () => {
         { id: 1, process: 2, input: { f, key: 'k' }, output, outcome: 'ok', invoked: 2, completed: 3 },
       ])
     expect(after(7)).toBe(`${after(8)}. Operation 0 had this value, but was reported as failed`)
+  })
+})
+
+describe('an operation that took effect twice', () => {
+  const afterAdding = (output: number): string =>
+    checkLinearizability(
+      [
+        { id: 0, process: 'c0', input: { f: 'add', value: 5 }, outcome: 'ok', invoked: 0, completed: 1 },
+        { id: 1, process: 'c1', input: { f: 'read' }, output, outcome: 'ok', invoked: 2, completed: 3 },
+      ],
+      counter(),
+    ).counterexample!.description!
+
+  it('is named if a read has its string twice', () => {
+    const history = inSequence(['put', 'b'], ['append', 'a'], ['append', 'ab'], ['get', 'baabab'])
+    expect(describeViolation(history)).toContain('which has "ab" twice, although c2 appended it once')
+  })
+
+  it('is not claimed of a string that was appended twice, or is part of another', () => {
+    const history = inSequence(['append', 'a'], ['append', 'a'], ['append', 'ab'], ['get', 'abaa'])
+    expect(describeViolation(history)).not.toContain('twice')
+  })
+
+  it('is named for a counter, but only if it explains the response', () => {
+    expect(afterAdding(10)).toMatch(/it is possible if c0's add.* took effect twice/)
+    expect(afterAdding(7)).not.toMatch(/twice|initial state/)
+    expect(afterAdding(0)).not.toContain('twice')
   })
 })

@@ -1,0 +1,259 @@
+import { at, callers, constant, ensure, linearizable, run, scenario, settles } from 'seedbed'
+import { kv, oneLeader } from 'seedbed/check'
+import { cluster, memberClient } from 'seedbed/node'
+import { runReport, toMermaid } from 'seedbed/report'
+import { describe, expect, it } from 'vitest'
+import { findSourceLines } from '../../../src/tools/report/causes/source-lines.js'
+import { splitIntoSteps } from '../../../src/tools/report/causes/explanation.js'
+import { rowTexts } from '../../tools/report/table-text.js'
+
+const long = { tags: ['long'] }
+const network = { latency: constant(5) }
+const trace = (options) =>
+  run(scenario({ name: 'foreign', network, duration: 500, ...options }), { seed: 1, trace: true })
+const tableOf = (result) => rowTexts(result).join('\n')
+const listArrows = (result) => [...toMermaid(result).matchAll(/>>p\d: (.*)/g)].map(([, label]) => label)
+const notDone = ensure('not-done', ({ n1 }) => !n1.view?.isDone || 'done')
+const never = settles('done', ({ n1 }) => n1.view.isDone || 'not yet', { within: 3000 })
+const loadHttp = ({ loadModule }) => loadModule(() => import('node:http'))
+const { parse, stringify } = JSON
+
+describe('numbered messages', long, () => {
+  const NEXT = { 17: 18, 18: 5, 5: 6 }
+  const create = (type, from, to) => ({
+    ...{ type, to, from, cluster: 'prod', term: type < 10 ? 2 : 1, logTerm: 0, entries: [] },
+    ...{ snapshot: { metadata: { autoLeave: false } }, reject: type === 6 },
+  })
+  /** @param connect - gets the member and its handler, and returns its function that sends */
+  const exchange = (connect, options) => {
+    const start = async (member) => {
+      const { id, peers } = member
+      const state = { steps: 0 }
+      const send = await connect(member, ({ type }) => {
+        state.steps++
+        if (NEXT[type]) send(peers[0], create(NEXT[type], id, peers[0]))
+        else state.isDone = true
+      })
+      if (id === 'n1') setTimeout(() => send('n2', create(17, id, 'n2')), 100)
+      return state
+    }
+    return trace({ servers: cluster(start, { count: 2, ...options }), checks: [notDone] })
+  }
+  const withCodec = (encode, decode) => (member, handle) => {
+    member.onMessage((data) => handle(decode(data)))
+    return (to, message) => member.send(to, encode(message))
+  }
+  const enveloped = withCodec(
+    (message) => ({ type: 0, message }),
+    ({ message }) => message,
+  )
+
+  it.each([
+    ['a plain object', withCodec(Object, Object)],
+    ['an envelope', enveloped],
+    ['a JSON string', withCodec(stringify, parse)],
+    ['a Buffer', withCodec((message) => Buffer.from(stringify(message)), parse)],
+    [
+      'a tuple',
+      withCodec(
+        ({ type, ...rest }) => [type, rest],
+        ([type]) => ({ type }),
+      ),
+    ],
+  ])('in %s show their kind and the fields that differ', async (_, connect) => {
+    const result = await exchange(connect)
+    expect(listArrows(result)).toEqual([
+      'type 17(term 1)',
+      'type 18(term 1)',
+      'type 5(term 2)',
+      'type 6(term 2, reject)',
+    ])
+    expect(tableOf(result)).toContain('← n2 type 6 {cluster: prod, term: 2, reject: true}')
+  })
+
+  it.each([
+    ['a field with an unusual name', ({ type, ...rest }) => ({ ...rest, k: type }), ({ k }) => k],
+    ['the name of a field', ({ type }) => ({ term: 1, [`k${type}`]: {} }), (m) => Object.keys(m)[1].slice(1)],
+    ['binary data', ({ type }) => Buffer.from([type, 0, 0]), ([type]) => type],
+  ])('with their kind in %s have different labels', async (_, encode, typeOf) => {
+    const result = await exchange(withCodec(encode, (data) => ({ type: typeOf(data) })))
+    expect(new Set(listArrows(result)).size).toBe(4)
+  })
+
+  it('in HTTP bodies show their kind', async () => {
+    const result = await exchange(async (member, handle) => {
+      const server = (await loadHttp(member)).createServer((request, response) =>
+        request.on('data', (body) => (response.end(), handle(parse(body).message))),
+      )
+      server.listen(80)
+      return (to, message) =>
+        fetch(`http://${to}/`, { method: 'POST', body: stringify({ type: 0, message }) })
+    })
+    expect(tableOf(result)).toContain('← n2 POST / type 6 {term: 2, reject: true, cluster: prod}')
+  })
+
+  it('in datagrams show their kind', async () => {
+    const result = await exchange(async ({ loadModule }, handle) => {
+      const socket = (await loadModule(() => import('node:dgram'))).createSocket('udp4')
+      socket.on('message', (data) => handle(parse(data).message)).bind(80)
+      return (to, message) => socket.send(stringify({ type: 0, message }), 80, to)
+    })
+    expect(listArrows(result).map((label) => label.split(' {')[0])).toEqual(
+      [17, 18, 5, 6].map((type) => `type ${type}`),
+    )
+  })
+
+  it('get the label of the cluster in table, figure and inspector, and the run stays the same', async () => {
+    const toLabel = ({ message }) => {
+      const { type } = message
+      message.type = 0
+      return { 17: 'preVote', 18: 'preVoted' }[type]
+    }
+    const result = await exchange(enveloped, { toLabel })
+    expect(result.digest).toBe((await exchange(enveloped)).digest)
+    expect(listArrows(result).slice(0, 3)).toEqual(['preVote', 'preVoted', 'type 5(term 2)'])
+    expect(tableOf(result)).toContain('← n2 preVoted {')
+    expect(runReport(result)).toContain('receives preVoted from n2')
+  })
+
+  it('need a function as toLabel', () => {
+    expect(() => cluster(() => ({}), { toLabel: 'type' })).toThrow('cluster.toLabel')
+  })
+})
+
+describe('a response that is written over time', long, () => {
+  it.each([
+    ['chunks', () => {}],
+    ['a length', (response) => response.setHeader('content-length', 99)],
+    ['no length', (response) => response.removeHeader('transfer-encoding')],
+  ])('with %s has a row for each part', async (_, prepare) => {
+    const start = async (member) => {
+      const http = await loadHttp(member)
+      const state = { events: 0 }
+      const serve = (_request, response) => {
+        prepare(response)
+        response.write('ALPHA')
+        setTimeout(() => response.write('OMEGA'), 100)
+      }
+      http.createServer(serve).listen(80)
+      const count = () => (state.isDone = ++state.events > 1)
+      if (member.id === 'n1') setTimeout(() => http.get('http://n2/', (body) => body.on('data', count)), 100)
+      return state
+    }
+    const rows = rowTexts(await trace({ servers: cluster(start, { count: 2 }), checks: [notDone] }))
+    const arrivals = rows.filter((row) => row.includes('n1 ← n2'))
+    expect(arrivals.map((row) => row.match(/ALPHA|OMEGA|cut off/g))).toEqual([['ALPHA'], ['OMEGA']])
+  })
+})
+
+describe('the final state of a member', long, () => {
+  const finalStateAfter = async (ask) => {
+    const start = async (member) => {
+      const server = (await loadHttp(member)).createServer(({ url }, response) => {
+        if (url === '/stream') response.write('a')
+      })
+      server.listen(80)
+      member.onCall(({ type }) => (type === 'ping' ? 1 : new Promise(() => {})))
+      if (member.id === 'n1') setTimeout(() => Promise.resolve(ask(member)).catch(() => {}), 100)
+      return { isDone: false }
+    }
+    const result = await trace({ servers: cluster(start, { count: 2 }), checks: [never] })
+    return rowTexts(result).find((row) => row.includes('n1 final state'))
+  }
+
+  it('names its hung requests', async () => {
+    expect(await finalStateAfter(() => fetch('http://n2/lock'))).toMatch(
+      /waits for n2 since \d+ ms: GET \/lock/,
+    )
+    const callTwice = ({ call }) =>
+      Promise.all([call('n2', { type: 'lock' }, { timeout: 60_000 }), call('n2', { type: 'ping' })])
+    expect(await finalStateAfter(callTwice)).toMatch(/waits for n2 since \d+ ms: lock ·/)
+  })
+
+  it.each([
+    ['has timed out', ({ call }) => call('n2', { type: 'lock' })],
+    ['was aborted', () => fetch('http://n2/lock', { signal: AbortSignal.timeout(300) })],
+    ['gets a stream', () => fetch('http://n2/stream')],
+  ])('names no request that %s', async (_, ask) => {
+    expect(await finalStateAfter(ask)).not.toContain('since')
+  })
+
+  it('shows constant fields, and no change if it only stores the same value', async () => {
+    const row = await finalStateAfter(({ store }) => void setInterval(() => store.set('items', []), 100))
+    expect(row).toMatch(/isDone: false · last wrote new data at 20\d ms/)
+  })
+})
+
+describe('the table', long, () => {
+  const ticking = cluster(
+    ({ id, send, onMessage }) => {
+      const state = { ticks: 0 }
+      onMessage(() => (state.isDone = ++state.ticks === 40))
+      if (id === 'n2') setInterval(() => send('n1', { type: 'tick' }), 10)
+      return state
+    },
+    { count: 2 },
+  )
+
+  it('has the only message that a fault has lost', async () => {
+    const faults = [at(152).partition(['n1'], ['n2']).lasting(5)]
+    expect(tableOf(await trace({ servers: ticking, faults, checks: [notDone] }))).toMatch(/sends tick.*lost/)
+  })
+
+  const appending = (apply) => {
+    const servers = cluster(
+      () => {
+        const state = { text: '', get: () => state.text, append: ({ value }) => apply(state, value) }
+        return state
+      },
+      { count: 1 },
+    )
+    const request = ({ n }) =>
+      n % 30 === 0 ? { f: 'get', key: 'x' } : { f: 'append', key: 'x', value: `v${n} ` }
+    const clients = callers(memberClient({ at: 'any' }), { count: 1, requests: 60, request })
+    return trace({ servers, clients, duration: 5000, checks: [linearizable(kv({ initial: '' }))] })
+  }
+
+  it('has both effects of a repeated append, and ends with the wrong response', async () => {
+    const result = await appending((state, value) => {
+      state.text += value
+      if (value === 'v7 ') setTimeout(() => (state.text += value), 0)
+      return null
+    })
+    expect(result.violations[0].message).toContain('has "v7 " twice, although c1 appended it once')
+    const rows = rowTexts(result)
+    expect(rows.join('\n')).toContain('asks: append "x" "v7 "')
+    expect(rows.join('\n')).toContain('v7 v7')
+    expect(rows.at(-2)).toMatch(/^✗ .* c1 ← n1 reply/)
+  })
+})
+
+it('a step that sleeps has the line that calls the sleep function', long, async () => {
+  const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
+  const lineOfCall = Number(/:(\d+):\d+\)?$/.exec(new Error().stack.split('\n')[1])[1]) + 3
+  const start = async ({ store }) => {
+    store.set('started', true)
+    setTimeout(() => sleep(50), 100)
+    return {}
+  }
+  const { trace: events, run: steps } = splitIntoSteps(await trace({ servers: cluster(start), checks: [] }))
+  const step = steps.all.find(({ event }) => event.payload === 'of 100 ms')
+  expect(findSourceLines(events, steps)(step).line).toBe(lineOfCall)
+})
+
+it('a violation of safety has no note on time limits', long, async () => {
+  const start = ({ id, send, onMessage }) => {
+    const state = { leads: id === 'n1', isDone: false }
+    if (id === 'n1') setTimeout(() => send('n2', 'hello'), 50)
+    onMessage(() => setTimeout(() => (state.leads = true), 100))
+    return state
+  }
+  const faults = [at(10).fault('latency', { from: ['n1'], to: ['n2'], extra: constant(900) })]
+  const messageOf = async (check) =>
+    (await trace({ servers: cluster(start, { count: 2 }), faults, duration: 200, checks: [check] }))
+      .violations[0].message
+  expect(await messageOf(oneLeader(({ leads }) => leads, { within: 500 }))).toMatch(
+    /^two members lead[^\n]*$/,
+  )
+  expect(await messageOf(never)).toContain('time limits count from there')
+})
