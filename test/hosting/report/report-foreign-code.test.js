@@ -249,11 +249,14 @@ it('a violation of safety has no note on time limits', long, async () => {
     return state
   }
   const faults = [at(10).fault('latency', { from: ['n1'], to: ['n2'], extra: constant(900) })]
-  const messageOf = async (check) =>
-    (await trace({ servers: cluster(start, { count: 2 }), faults, duration: 200, checks: [check] }))
-      .violations[0].message
-  expect(await messageOf(oneLeader(({ leads }) => leads, { within: 500 }))).toMatch(
-    /^two members lead[^\n]*$/,
-  )
+  const messageOf = async (...checks) =>
+    (await trace({ servers: cluster(start, { count: 2 }), faults, duration: 200, checks })).violations[0]
+      .message
+  expect(
+    await messageOf(
+      oneLeader(({ leads }) => leads, { within: 50 }),
+      never,
+    ),
+  ).toMatch(/^two members lead[^\n]*$/)
   expect(await messageOf(never)).toContain('time limits count from there')
 })

@@ -91,6 +91,7 @@ describe("the steps in a protocol's failure report", () => {
         "20 fault: partition n1 | n3 until 60 ms",
         "30 n1 timer copy sends copy to n2 (to n3 lost: cut off)",
         "35.5 n2 ← n1 copy {term: 1, log: [entry of n1]}",
+        "50 n1 timer copy sends copy {term: 1, log: [entry of n1]} to n2 (to n3 lost: cut off)",
         "62 n3 crashed",
         "64 n3 restarted term 1 → 0, log − entry of n1",
         "70 n1 timer copy sends copy to n2 n3",
@@ -111,7 +112,7 @@ describe("the steps in a protocol's failure report", () => {
         "185.5 n1 ← n2 copy {term: 2, log: [entry of n1, entry of n2]} (also n3)",
         "200 n2 timer copy sends copy {term: 2, log: [entry of n1, entry of n2]} to n1 n3",
         "✗ 205.5 n3 ← n1 copy {term: 1, log: [entry of n1]} (sent at 90 ms) term 2 → 1, log − entry of n2 · writes state · notes holds 1",
-        "30 of 37 steps; pass { most: Infinity } to see all",
+        "31 of 37 steps; pass { most: Infinity } to see all",
       ]
     `)
   })
