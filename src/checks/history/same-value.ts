@@ -1,4 +1,5 @@
-import { isObjectPrototype } from '../../engine/input/any-realm.js'
+import { isObjectPrototype, isUint8Array } from '../../engine/input/any-realm.js'
+import { areSameBytes, type BinaryData, bytesToKey, viewAsBytes } from '../../engine/input/bytes.js'
 import { getTypeName, getValueKind, readContents } from '../../engine/input/value-kind.js'
 
 /**
@@ -17,7 +18,7 @@ export function sameValue(a: unknown, b: unknown): boolean {
       return true
     }
     if (isPlainObject(a) && isPlainObject(b)) return hasSameProperties(a, b)
-    return hasSameContents(a, b)
+    return isUint8Array(a) && isUint8Array(b) ? areSameBytes(a, b) : hasSameContents(a, b)
   } catch (error) {
     // A later part may differ visibly.
     if (isAboutHiddenContents(error) && visibleKey(a) !== visibleKey(b)) return false
@@ -44,8 +45,8 @@ function hasSameContents(a: object, b: object): boolean {
 interface KeyRules {
   /** Returns the part of the key that stands for the hidden contents of an object. */
   readonly hidden: (value: object) => string
-  /** The mark that tells a typed array from an object with the same numbered fields. */
-  readonly bytes: string
+  /** Whether a typed array has the key of an object with the same numbered fields, and an `ArrayBuffer` lists its bytes. Both are slow. */
+  readonly listsBytes?: true
 }
 
 /**
@@ -84,11 +85,11 @@ function markHidden(value: object): string {
   return instances.comparison === 'by-instance' ? numberInstance(value) : ''
 }
 
-const STRICT: KeyRules = { hidden: markHidden, bytes: 'B' }
-const BY_INSTANCE: KeyRules = { hidden: numberInstance, bytes: 'B' }
-const VISIBLE: KeyRules = { hidden: () => '', bytes: 'B' }
-const RELEASED: KeyRules = { hidden: markHidden, bytes: '' }
-const REJECTING: KeyRules = { hidden: rejectHidden, bytes: 'B' }
+const STRICT: KeyRules = { hidden: markHidden }
+const BY_INSTANCE: KeyRules = { hidden: numberInstance }
+const VISIBLE: KeyRules = { hidden: () => '' }
+const RELEASED: KeyRules = { hidden: markHidden, listsBytes: true }
+const REJECTING: KeyRules = { hidden: rejectHidden }
 
 /** @throws TypeError if an earlier value has this key, and only hidden contents could tell the two apart */
 function assertUnambiguous(key: string, value: unknown, earlier: Map<string, unknown>): void {
@@ -221,15 +222,24 @@ function computeObjectKey(value: object, rules: KeyRules): string {
   let key = '{'
   if (Object.getPrototypeOf(value) !== Object.prototype) {
     const kind = getValueKind(value)
-    if (kind === 'bytes') key += rules.bytes
-    else if (kind === 'hidden') key += rules.hidden(value)
-    else if (kind !== 'record') return computeBuiltInKey(kind, readContents(value, kind), rules)
+    if (!rules.listsBytes && (kind === 'bytes' || kind === 'buffer')) return computeBinaryKey(value, kind)
+    if (kind === 'hidden') key += rules.hidden(value)
+    else if (kind !== 'record' && kind !== 'bytes') return computeBuiltInKey(kind, readContents(value, kind), rules)
   }
   for (const name of Object.keys(record).sort()) {
     // Skips undefined properties, so that `{ a: undefined }` equals `{}`.
     if (record[name] !== undefined) key += `s${name.length}:${name}${computeKey(record[name], rules)}`
   }
   return key + '}'
+}
+
+/** Typed arrays of different classes are equal if they have the same numbers. */
+function computeBinaryKey(value: object, kind: 'bytes' | 'buffer'): string {
+  if (kind === 'buffer') return `A${computeKey(bytesToKey(viewAsBytes(value as BinaryData)), STRICT)}`
+  const items = value as Uint8Array
+  if (isUint8Array(value)) return `B${items.length}:${bytesToKey(items)}`
+  const hasOnlyBytes = items.every((item) => typeof item === 'number' && item === (item & 0xff))
+  return hasOnlyBytes ? computeBinaryKey(new Uint8Array(items), kind) : `N${typeof items[0]}${items.join()};`
 }
 
 function computeBuiltInKey(kind: string, contents: unknown, rules: KeyRules): string {

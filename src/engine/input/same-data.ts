@@ -1,3 +1,5 @@
+import { isUint8Array } from './any-realm.js'
+import { areSameBytes, viewAsBytes } from './bytes.js'
 import { isObjectOrArray } from './is-object.js'
 import { getValueKind, readContents } from './value-kind.js'
 
@@ -16,6 +18,8 @@ export function isSameData(one: unknown, other: unknown): boolean {
   if (Object.getPrototypeOf(one) !== Object.prototype || Object.getPrototypeOf(other) !== Object.prototype) {
     const kind = getValueKind(one)
     if (kind !== getValueKind(other) || kind === 'hidden') return false
+    if (isUint8Array(one) && isUint8Array(other)) return areSameBytes(one, other)
+    if (kind === 'buffer') return areSameBytes(viewAsBytes(one as never), viewAsBytes(other as never))
     if (kind !== 'record') return isSameData(readContents(one, kind), readContents(other, kind))
   }
   const keys = Object.keys(one)

@@ -1,5 +1,6 @@
 /** Decides where an object keeps its contents. All comparers and formatters use it, so that they see the same contents. */
 import { isError, isMap, isObjectPrototype, isSet } from './any-realm.js'
+import { type BinaryData, viewAsBytes } from './bytes.js'
 
 /**
  * - `record`: a plain object, or an instance whose contents are its enumerable fields
@@ -83,11 +84,7 @@ export function readContents(value: object, kind: ValueKind): unknown {
     case 'bytes':
       return Array.from(value as Iterable<unknown>)
     case 'buffer':
-      return Array.from(
-        ArrayBuffer.isView(value)
-          ? new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
-          : new Uint8Array(value as ArrayBuffer),
-      )
+      return Array.from(viewAsBytes(value as BinaryData))
     case 'date':
     case 'boxed':
       return value.valueOf()

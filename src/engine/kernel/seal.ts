@@ -143,7 +143,7 @@ function hashBytes(bytes: Uint8Array, hash: number): number {
   // Byte arrays stay mutable, so the hash of an item that contains one must not be cached.
   recordedHashWords = null
   hash = mix(hash, bytes.length ^ 0x42797465)
-  for (const byte of bytes) hash = mix(hash, byte)
+  for (let i = 0; i < bytes.length; i++) hash = mix(hash, bytes[i])
   return hash
 }
 

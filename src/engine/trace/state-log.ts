@@ -1,9 +1,7 @@
-import { isMap, isNativePromise, isSet } from '../input/any-realm.js'
 import { getNodeState } from '../kernel/member-state.js'
 import type { View } from '../kernel/process.js'
-import { DISPLAY_VALUE, getDisplayValue } from '../kernel/shown-as.js'
 import { isLogFieldName, type LogChange, findReplicatedLog } from './replicated-log.js'
-import { isPlain } from './process-log.js'
+import { listStateFields, showState } from './show-state.js'
 import {
   type ViewLogEntry,
   CommittedEntries,
@@ -14,92 +12,6 @@ import {
   readProcessView,
   formatViewValue,
 } from './view.js'
-
-const MAX_FORMAT_DEPTH = 3
-const MAX_SHOWN_ITEMS = 4
-const MAX_STRING_LENGTH = 40
-
-/**
- * Formats a process field's value as short text. A collection is shown by its size and its last elements, which change most. It never calls a
- * getter, and visits no more of the value than it shows.
- */
-function showState(value: unknown, depth = MAX_FORMAT_DEPTH): string {
-  if (typeof value === 'string')
-    return value.length > MAX_STRING_LENGTH ? `${value.slice(0, MAX_STRING_LENGTH)}…` : value
-  if (typeof value === 'function') return 'a function'
-  if (typeof value !== 'object' || value === null) return String(value)
-  if (Array.isArray(value)) return formatContainer('[', value.length, takeLastItems(value), ']', depth)
-  if (isSet(value)) return formatContainer('{', value.size, takeLastItems(value), '}', depth)
-  if (isMap(value)) {
-    const entries = takeLastItems<[unknown, unknown]>(value)
-    return formatContainer(
-      '{',
-      value.size,
-      entries,
-      '}',
-      depth,
-      ([key, held]) => `${showState(key, 0)}: ${showState(held, depth - 1)}`,
-    )
-  }
-  if (isNativePromise(value)) return 'a promise'
-  return DISPLAY_VALUE in value ? showState(getDisplayValue(value), depth) : showObject(value, depth)
-}
-
-/**
- * Returns an object's data fields for display, without `env`, `disk` and getters.
- *
- * @param isCollection - whether to include fields that hold functions, because they are data rather than methods
- */
-function listStateFields(value: object, isCollection = false): [name: string, value: unknown][] {
-  return Object.entries(Object.getOwnPropertyDescriptors(value)).flatMap(
-    ([name, field]): [string, unknown][] => {
-      const isState =
-        'value' in field &&
-        (isCollection || typeof field.value !== 'function') &&
-        name !== 'env' &&
-        name !== 'disk'
-      return isState ? [[name, field.value]] : []
-    },
-  )
-}
-
-function showObject(value: object, depth: number): string {
-  const fields = listStateFields(value, isPlain(value))
-  const shown = fields.slice(0, MAX_SHOWN_ITEMS + 2)
-  return formatContainer(
-    '{',
-    fields.length,
-    shown,
-    '}',
-    depth,
-    ([name, held]) => `${name}: ${showState(held, depth - 1)}`,
-  )
-}
-
-function formatContainer<Part>(
-  open: string,
-  size: number,
-  shown: readonly Part[],
-  close: string,
-  depth: number,
-  show: (part: Part) => string = (part) => showState(part, depth - 1),
-): string {
-  if (size === 0) return open + close
-  if (depth <= 0) return `${open}${size}${close}`
-  const more = size - shown.length
-  return `${open}${more > 0 ? `${more} more, ` : ''}${shown.map(show).join(', ')}${close}`
-}
-
-function takeLastItems<Part>(
-  container: readonly Part[] | ReadonlySet<Part> | ReadonlyMap<unknown, unknown>,
-): Part[] {
-  if (Array.isArray(container)) return (container as readonly Part[]).slice(-MAX_SHOWN_ITEMS)
-  const { size } = container as ReadonlySet<Part>
-  const last: Part[] = []
-  let index = 0
-  for (const part of container as Iterable<Part>) if (index++ >= size - MAX_SHOWN_ITEMS) last.push(part)
-  return last
-}
 
 /** The fields of a process that changed in one event. @public */
 export interface StateChange {

@@ -1,6 +1,7 @@
 /** Serialises the messages and disk records of cluster members. The simulator transports only plain data, but user code also sends Maps, Dates and class instances. */
 import { types } from 'node:util'
 import { cloneBytes, isObjectPrototype, isUint8Array } from '../../engine/input/any-realm.js'
+import { areSameBytes } from '../../engine/input/bytes.js'
 import { current } from '../node/incarnation.js'
 import { rejectLocalClass } from '../node/member-modules/member-mistakes.js'
 
@@ -119,6 +120,7 @@ function isUnchanged(value: unknown, copy: unknown): boolean {
   const restore = (copy as PackedFields)[RESTORE_KEY] as PackedFields | undefined
   if (Object.getPrototypeOf(value) !== (restore ? restore[PROTOTYPE_KEY] : Object.getPrototypeOf(copy)))
     return false
+  if (isUint8Array(value)) return areSameBytes(value, copy as Uint8Array)
   const keys = Object.keys(copy)
   let i = 0
   for (const key in value)

@@ -88,7 +88,7 @@ export class SuccessCounts {
 function categoriseRequest(input: unknown): string[] {
   const isShort = (value: unknown): boolean =>
     typeof value === 'string' ? value.length <= 24 : typeof value !== 'object'
-  if (typeof input !== 'object' || input === null)
+  if (typeof input !== 'object' || input === null || ArrayBuffer.isView(input))
     return isShort(input) ? [JSON.stringify(input) ?? 'undefined'] : []
   const fields = Object.entries(input).slice(0, 8)
   return [

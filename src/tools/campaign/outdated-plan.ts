@@ -19,7 +19,7 @@ const TRAIT_SAMPLE_SIZES = { seeds: 40, least: 4, untilGone: 400 }
 const MESSAGE_LOSS_TRAIT = 'lost messages'
 
 const formatFieldNames = (value: unknown): string =>
-  isObject(value)
+  isObject(value) && !ArrayBuffer.isView(value)
     ? `{${Object.keys(value)
         .sort()
         .map((key) => key + formatFieldNames(value[key]))

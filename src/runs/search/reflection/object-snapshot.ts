@@ -1,4 +1,5 @@
 import { isArrayBuffer, isMap, isSet } from '../../../engine/input/any-realm.js'
+import { type BinaryData, viewAsBytes } from '../../../engine/input/bytes.js'
 import { loadBuiltinModule } from '../../../engine/kernel/guard/host.js'
 
 /** A read limit shared by many object snapshots. It keeps snapshotting fast even if a scenario references a huge amount of data. */
@@ -161,8 +162,6 @@ class EntriesSnapshot implements ObjectSnapshot {
   }
 }
 
-type BinaryData = ArrayBuffer | ArrayBufferView
-
 class BytesSnapshot implements ObjectSnapshot {
   readonly entries = []
   readonly isWhole: boolean
@@ -196,14 +195,6 @@ class BytesSnapshot implements ObjectSnapshot {
 
 function isBinary(object: object): object is BinaryData {
   return ArrayBuffer.isView(object) || isArrayBuffer(object)
-}
-
-function viewAsBytes(object: BinaryData): Uint8Array {
-  // A buffer that was transferred to another thread cannot be read.
-  if (object.byteLength === 0) return new Uint8Array()
-  return ArrayBuffer.isView(object)
-    ? new Uint8Array(object.buffer, object.byteOffset, object.byteLength)
-    : new Uint8Array(object)
 }
 
 /** Returns a hash over at most `most` words, spread evenly over all bytes. */

@@ -1,4 +1,6 @@
 import type { ShrinkCandidate } from './candidate-runner.js'
+import { hashToKey } from './hash-to-key.js'
+import { abbreviateRequests } from './request-text.js'
 
 /** The lists of a plan that mean the same whether they are empty or absent. */
 const OPTIONAL_PLAN_ARRAYS = new Set(['overrides', 'delays', 'losses'])
@@ -9,7 +11,7 @@ export function getCandidateKey({ seed, parameters, plan }: ShrinkCandidate): st
     value !== undefined &&
     name !== 'chanceOf' &&
     !(OPTIONAL_PLAN_ARRAYS.has(name) && (value as unknown[]).length === 0)
-  const fields = Object.entries(plan)
+  const fields = Object.entries(abbreviateRequests(plan))
     .filter(counts)
     .sort(([a], [b]) => (a < b ? -1 : 1))
   return hashToKey(JSON.stringify([plan.chanceOf ?? seed, parameters, fields]))
@@ -20,27 +22,4 @@ export function getSizeKey({ seed, plan }: ShrinkCandidate): string {
   const { faults, operations, delays, losses, overrides, duration, chanceOf = seed } = plan
   const lengths = [faults, operations, delays, losses, overrides].map((list) => list?.length ?? 0)
   return [...lengths, duration, chanceOf].join(' ')
-}
-
-/** The factors of two hashes with 32 bits each. */
-const HASH_PRIMES = [0x9e3779b1, 0x85ebca6b] as const
-
-/**
- * Hashes a long string to a short key. Plans are long, and thousands of them are cached. A collision of two 64-bit keys is
- * practically impossible.
- */
-export function hashToKey(text: string): string {
-  let low = text.length
-  let high = ~text.length
-  for (let i = 0; i < text.length; i++) {
-    const code = text.charCodeAt(i)
-    low = mixHash(low ^ code, HASH_PRIMES[0])
-    high = mixHash(high ^ code, HASH_PRIMES[1])
-  }
-  return `${low} ${high}`
-}
-
-function mixHash(word: number, prime: number): number {
-  const product = Math.imul(word, prime)
-  return product ^ (product >>> 15)
 }

@@ -75,6 +75,6 @@ function extractWords(text: string): readonly string[] {
 
 function joinStringValues(input: unknown): string {
   if (typeof input === 'string') return input
-  if (typeof input !== 'object' || input === null) return ''
+  if (typeof input !== 'object' || input === null || ArrayBuffer.isView(input)) return ''
   return Object.values(input).map(joinStringValues).join(' ')
 }

@@ -19,6 +19,7 @@ import { minimise } from './minimise.js'
 import { countPlanEntries, planSize, type PlanSize } from './plan-size.js'
 import { findFirstMatch, mapLazily, type LookaheadPredicate } from './lookahead.js'
 import { getDetection } from '../../run/late-findings.js'
+import { abbreviateRequests } from './request-text.js'
 
 /** The number of other seeds to try when a schedule or random latencies are removed. */
 const ALTERNATIVE_SEEDS = 16
@@ -71,7 +72,7 @@ export class ShrinkState {
     this.fallbacks = [this.smallest]
     this.fixed = filterPresentSettings(current.plan.faults, getFixedSettings(this.parts))
     this.allowedKinds = new Set(listAllowedKinds(this.parts, current.plan.faults))
-    this.taken.add(JSON.stringify(current))
+    this.taken.add(serialise(current))
   }
 
   get plan(): Plan {
@@ -170,7 +171,7 @@ export class ShrinkState {
     const next = mapLazily(upcoming, (one) => this.prepared(one))
     const violation = await this.attempts.violationOf(candidate, next)
     if (violation === null) return false
-    const text = JSON.stringify(candidate)
+    const text = serialise(candidate)
     if (this.taken.has(text)) return false
     // With a tight budget, `excludeProbesLast` does this.
     const needsExclusion = !this.attempts.isTight && this.isSeenAfter(candidate, violation)
@@ -202,7 +203,7 @@ export class ShrinkState {
       this.smallest = fallbacks[good]
       this.draft = undefined
       this.backToSmallest()
-      this.taken = new Set([JSON.stringify(this.current)])
+      this.taken = new Set([serialise(this.current)])
     }
     this.fallbacks = [this.smallest]
     return holds
@@ -355,3 +356,6 @@ export function getCounterexample({
   const { core } = (details ?? {}) as { readonly core?: unknown }
   return Array.isArray(core) ? (core as Partial<Operation>[]) : undefined
 }
+
+const serialise = (candidate: ShrinkCandidate): string =>
+  JSON.stringify({ ...candidate, plan: abbreviateRequests(candidate.plan) })

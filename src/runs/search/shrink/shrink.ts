@@ -18,6 +18,7 @@ import { ShrinkState } from './shrink-state.js'
 import { type ShrinkStatus, shrinkAndVerify, STOPPED_STATUS } from './rounds.js'
 import { assertFailure } from '../result-arguments.js'
 import { checkScenario } from '../../scenario/scenario.js'
+import { abbreviateRequests } from './request-text.js'
 
 /** The failure to shrink: a failure from a file, or the fields that determine the run. @public */
 export interface Failing {
@@ -201,7 +202,7 @@ export async function shrinkTraced(
   return (await shrinking())!
 }
 
-const serialiseEvents = ({ faults, operations }: Plan): string => JSON.stringify([faults, operations])
+const serialiseEvents = ({ faults, operations }: Plan): string => JSON.stringify(abbreviateRequests({ faults, operations }))
 
 /** Returns a signal that is also aborted when the time limit has passed. @throws InputError for an invalid limit */
 function createDeadlineSignal({

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { hashToKey } from '../../../../src/runs/search/shrink/candidate-key.js'
+import { hashToKey } from '../../../../src/runs/search/shrink/hash-to-key.js'
 
 it('hashToKey gives two strings the same key exactly if they are equal', () => {
   fc.assert(

@@ -9,6 +9,7 @@ import { dropIncompleteTasks } from '../operator-tasks.js'
 import type { ShrinkState } from '../shrink-state.js'
 import { cutAfterViolation, slicePlan, truncatePlan, tryFinalWindows } from './large-pieces.js'
 import { getSeenTime, type Outline, outlineRun } from './outline.js'
+import { formatRequest } from '../request-text.js'
 
 /** The share of the remaining budget that each step may use. */
 const STEP_BUDGET_SHARE = 0.5
@@ -109,8 +110,9 @@ function listFaultGroups(fault: Fault): string[] {
 }
 
 function listOperationGroups({ client, input }: PlannedOperation): string[] {
-  const fields = typeof input === 'object' && input !== null ? Object.entries(input) : [input]
-  return ['operations', `client ${client}`, ...fields.map((field) => `field ${JSON.stringify(field)}`)]
+  const hasFields = typeof input === 'object' && input !== null && !ArrayBuffer.isView(input)
+  const fields = hasFields ? Object.entries(input) : [['', input] as const]
+  return ['operations', `client ${client}`, ...fields.map(([name, value]) => `field ${name} ${formatRequest(value)}`)]
 }
 
 /** Tries random halves of the operations. If the failure depends on chance, smaller removals succeed hardly more often, and gain less. */

@@ -9,6 +9,7 @@ import { planSize } from '../plan-size.js'
 import type { ShrinkState } from '../shrink-state.js'
 import { mapLazily } from '../lookahead.js'
 import { isLatencyStream, RandomTapePlayer, RandomTape } from '../walk/tape.js'
+import { abbreviateRequests } from '../request-text.js'
 
 /** A failing plan, and the random numbers with which it fails. */
 interface RecordedFailure {
@@ -117,7 +118,7 @@ async function runWithRecording(
   // Delays and losses identify messages by sequence number, which the removal has shifted. Correcting one can shift later ones, so repeat.
   for (let turn = 0; found === undefined && turn < MAX_RENUMBERINGS; turn++) {
     const next = renumberMessages(smaller, before.tape, latest)
-    if (JSON.stringify(next) === JSON.stringify(plan)) break
+    if (JSON.stringify(abbreviateRequests(next)) === JSON.stringify(abbreviateRequests(plan))) break
     plan = next
     found = await attempt(plan, before.tape)
   }

@@ -5,6 +5,7 @@ import type { Violation } from '../../../../checks/check/index.js'
 import { minimise } from '../minimise.js'
 import { SHRINKABLE_ARRAYS, type ShrinkState } from '../shrink-state.js'
 import { removeLivenessHints } from '../../../run/liveness-hints.js'
+import { formatRequest } from '../request-text.js'
 
 /** The time for a cluster to start before the selected part of the plan begins, ms. */
 const STARTUP_TIME_MS = 500
@@ -75,7 +76,7 @@ export function rankMentionedOperations(
   { message, details }: Pick<Violation, 'message' | 'details'>,
 ): Plan['operations'] {
   const violationWords = extractWords(`${removeLivenessHints(message)} ${JSON.stringify(details)}`)
-  const words = operations.map((operation) => [...extractWords(JSON.stringify(operation.input))])
+  const words = operations.map((operation) => [...extractWords(formatRequest(operation.input))])
   const times = new Map<string, number>()
   for (const word of words.flat()) times.set(word, (times.get(word) ?? 0) + 1)
   return operations

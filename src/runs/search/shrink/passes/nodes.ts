@@ -4,6 +4,7 @@ import { clientIds, serverIds } from '../../../scenario/index.js'
 import { addExtraClients } from '../../../scenario/node-ids.js'
 import type { ShrinkCandidate } from '../candidate-runner.js'
 import type { ShrinkState } from '../shrink-state.js'
+import { formatRequest } from '../request-text.js'
 
 /** Returns the new name of a node, if it has one. */
 type NodeRenamer = (id: string) => string | undefined
@@ -177,5 +178,5 @@ function mapNamesByFirstMention({ plan }: ShrinkState, ids: readonly string[]): 
 }
 
 function extractWords(data: unknown): readonly string[] {
-  return JSON.stringify(data).match(/\w+/g) ?? []
+  return formatRequest(data).match(/\w+/g) ?? []
 }

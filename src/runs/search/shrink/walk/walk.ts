@@ -16,6 +16,7 @@ import { withActualStartTimes, type DraftPlan, truncateDraft, sortByTime } from 
 import { type DraftMutation, REDUCING_MUTATIONS, perturb } from './mutations.js'
 import { replaceOverridesWithSeed } from './seed-search.js'
 import { isNodeStream, isRecordedStream, RandomTapePlayer, RandomTape } from './tape.js'
+import { abbreviateRequests } from '../request-text.js'
 
 /** The size up to which a plan is easy to read. Individual delays, losses and overrides count as faults. */
 const MAX_READABLE_SIZE = { faults: 10, operations: 5 }
@@ -193,7 +194,7 @@ export class RandomWalkShrinker {
     if (!draft.tape.isPartOf(from.tape)) return this.attempt(draft)
     const { attempts, passed } = this
     const { work } = attempts
-    const key = JSON.stringify({ ...draft, tape: draft.tape.links })
+    const key = JSON.stringify({ ...abbreviateRequests(draft), tape: draft.tape.links })
     const known = passed.get(key)
     if (known !== undefined) return void (attempts.work += known)
     const step = await this.attempt(draft)
