@@ -234,6 +234,7 @@ export function cluster(
     start: isFunction ? code : start,
   }
   checkLifecycleOptions(role, quorum)
+  checkLabelOption(role)
   const all = names.map((name, i): MemberAddress => {
     const host = `10.0.0.${Object.keys(inner).length + i + 1}`
     return { name, host, port, address: `${host}:${port}` }
@@ -291,16 +292,19 @@ function buildClusterMetadata(
   }
 }
 
-function checkLifecycleOptions(
-  { names, initial, versions, start, toLabel }: SharedMemberOptions,
-  quorum: number | undefined,
-): void {
+function checkLabelOption({ start, toLabel }: SharedMemberOptions): void {
   if (toLabel !== undefined) assertFunction('cluster.toLabel', toLabel, '({ type }) => NAMES[type]')
   if (start === undefined && toLabel !== undefined)
     throw new InputError(
       'cluster.toLabel',
       'labels the messages of send and call, which need a function that starts each member. For sockets, use network.decode of the scenario',
     )
+}
+
+function checkLifecycleOptions(
+  { names, initial, versions, start }: SharedMemberOptions,
+  quorum: number | undefined,
+): void {
   if (start === undefined && (initial ?? versions) !== undefined)
     throw new InputError(
       `cluster.${initial === undefined ? 'versions' : 'initial'}`,

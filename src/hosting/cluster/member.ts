@@ -13,8 +13,7 @@ import {
 import { getPlannedSetting } from '../../engine/kernel/settings.js'
 import { isFullDiskError } from '../machine/errors.js'
 import { Program, type Running } from '../machine/program.js'
-import { isSegment } from '../machine/tcp/segment.js'
-import { isUdp } from '../machine/udp/datagram.js'
+import { isSocketMessage, type LabelOption, labelMemberMessage } from './member-messages.js'
 import { hasPackedInstances, packValueIncrementally, unpackValue } from './packed-values.js'
 import type { ClusterMember } from './cluster-member.js'
 import { isCurrentMember, ClusterRun, requireRoleOptions } from './cluster-run.js'
@@ -34,11 +33,10 @@ const AT_REQUIRED =
 type MemberStateForChecks = Readonly<Record<string, unknown>>
 
 /** The settings shared by the members of one `cluster()` call. */
-export interface SharedMemberOptions extends ClusterRole {
+export interface SharedMemberOptions extends ClusterRole, LabelOption {
   readonly view: ((instance: any) => unknown) | undefined
   /** The user's function that starts a member and returns its server object. If undefined, the program file's exports are used instead. */
   readonly start: ((member: ClusterMember, exports: any) => unknown) | undefined
-  readonly toLabel: ((message: any) => string | undefined) | undefined
 }
 
 /** A simulated program that is one server of a `cluster`. Checks read its state through `view`, and clients call its methods. */
@@ -117,12 +115,8 @@ export class Member extends Program implements MemberContext {
     return this.#isViewed
   }
 
-  /** Labels a message of `send` or `call`. The user's function gets a copy, so it cannot change what the receiver gets. */
   toLabel(message: unknown): string | undefined {
-    const { toLabel } = this.#role
-    if (toLabel === undefined || message === undefined || isSocketMessage(message)) return undefined
-    const { type } = Object(message) as { readonly type?: unknown }
-    return type === 'member/call' || type === 'member/reply' ? undefined : toLabel(unpackValue(message))
+    return labelMemberMessage(message, this.#role)
   }
 
   labelOfTimer(name: string): string | undefined {
@@ -427,5 +421,3 @@ async function loadModule(module: unknown): Promise<any> {
 
 /** Replaces a start function's primitive result with `{}`. One that only sets up listeners and timers need not return an object. */
 const asObject = (instance: unknown): unknown => (Object(instance) === instance ? instance : {})
-
-const isSocketMessage = (message: unknown): boolean => isSegment(message) || isUdp(message)

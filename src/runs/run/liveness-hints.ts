@@ -9,13 +9,13 @@ const OFFSET_PREFIX = '\nClock offsets remain after the faults: '
 /**
  * Returns the lines to append to a liveness violation; an empty string if no effect has outlasted the faults.
  *
- * @param within - the time limit of the check, ms; undefined if no time limit can be the reason
+ * @param check - its `timeLimit` is undefined if no time limit can be the reason
  */
-export function formatLivenessHints(run: RunView, within: number | undefined): string {
+export function formatLivenessHints(run: RunView, check: { readonly timeLimit: number | undefined }): string {
   const { fairPhase } = run
   return fairPhase === undefined
     ? ''
-    : describeLateStart(run, fairPhase, within) + describeClockOffset(run, fairPhase)
+    : describeLateStart(run, fairPhase, check.timeLimit) + describeClockOffset(run, fairPhase)
 }
 
 export const removeLivenessHints = (message: string): string =>

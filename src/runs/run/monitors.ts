@@ -232,9 +232,7 @@ export class Monitors {
   /** Names the lasting effects of faults in the violation of a liveness check: one that can prolong the recovery phase. */
   private withLivenessHints(watcher: AnyActiveCheck, violation: Violation): Violation {
     const isLiveness = this.hooks.waits.some((hook) => hook.watcher === watcher)
-    return isLiveness
-      ? appendToMessage(violation, formatLivenessHints(this.run, watcher.timeLimit))
-      : violation
+    return isLiveness ? appendToMessage(violation, formatLivenessHints(this.run, watcher)) : violation
   }
 
   private receiversOf(kind: string): readonly MonitorHook[] {

@@ -132,16 +132,14 @@ async function saveAndDescribeFailure(
   const file = files.write(failure, home)
   const command = chooseReplayCommand(failure, { file, isStored, hasModule: home !== undefined }, place)
   const result = await rerunForReport(failure, job)
-  // A campaign explains an unshrunk run of programs from a light trace, which lacks source lines and labels.
-  const story =
-    shrunk === undefined && result?.trace?.processes.assignments ? undefined : (shrunk ?? kept).story
+  const story = chooseStory(kept, result)
   const message = formatFailureMessage({
     ...{ failure, result, story, file, command, shrunk, shrunkMs: shrunk?.stop?.afterMs },
     notes: {
       report: result && writeHtmlReport(result, file, place),
       ...notes,
       ...(isLeftOut && { known: undefined }),
-      ...(isStored && createCommitNote(files, isNew || notes.known === undefined)),
+      ...(isStored && createCommitNote(files, notes, isNew)),
       ...(!(isLeftOut && isScriptOnlyFailure(failure)) && createAdoptNote(file, isLeftOut)),
       unshrunk: kept.unshrunk,
       trouble: files.troubles,
@@ -149,6 +147,10 @@ async function saveAndDescribeFailure(
   })
   return { message, frame: result && findCodeFrame(result, job.code.scenario) }
 }
+
+/** Returns undefined if the rerun explains a failure better: a campaign explains an unshrunk run of programs without source lines and labels. */
+const chooseStory = ({ shrunk, story }: SavedFailure, result: RunResult | undefined): SavedFailure['story'] =>
+  shrunk ? shrunk.story : result?.trace?.processes.assignments ? undefined : story
 
 /** Returns the scenario reference for a failure file that replays without its test: for a built-in scenario, or under an unknown test runner. */
 async function findReplayModule({ files, job: { source } }: TestContext): Promise<Reference | undefined> {
@@ -167,8 +169,12 @@ function writeHtmlReport(
 }
 
 /** Returns the reminder to commit the regression file, unless it already had the failure or the test runs in CI. */
-const createCommitNote = ({ testFile }: TestFiles, isNew: boolean): NotesByHeading =>
-  !isNew || process.env.CI
+const createCommitNote = (
+  { testFile }: TestFiles,
+  { known }: NotesByHeading,
+  isNew: boolean,
+): NotesByHeading =>
+  (known !== undefined && !isNew) || process.env.CI
     ? {}
     : { commit: `${regressionsFile(testFile)}: it has this failure, which now runs first` }
 

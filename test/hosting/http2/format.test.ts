@@ -15,7 +15,7 @@ import { Http2Calls } from '../../../src/hosting/http2/calls.js'
 import { readHttp } from '../../../src/engine/trace/http-format.js'
 import { readHttp2 } from '../../../src/hosting/http2/describe.js'
 import { routeOf } from '../../../src/hosting/runs/smoke/traffic.js'
-import { joined } from '../../../src/hosting/report/wire/wire.js'
+import { joined } from '../../../src/hosting/report/wire/decoding.js'
 import { protobufText } from '../../../src/hosting/http2/protobuf.js'
 
 const GRPC = { 'content-type': 'application/grpc' }

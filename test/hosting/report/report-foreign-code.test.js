@@ -154,7 +154,7 @@ describe('the final state of a member', long, () => {
       })
       server.listen(80)
       member.onCall(({ type }) => (type === 'ping' ? 1 : new Promise(() => {})))
-      if (member.id === 'n1') setTimeout(() => Promise.resolve(ask(member)).catch(() => {}), 100)
+      if (member.id === 'n1') setTimeout(() => void Promise.resolve(ask(member)).catch(() => {}), 100)
       return { isDone: false }
     }
     const result = await trace({ servers: cluster(start, { count: 2 }), checks: [never] })
@@ -233,7 +233,7 @@ it('a step that sleeps has the line that calls the sleep function', long, async 
   const lineOfCall = Number(/:(\d+):\d+\)?$/.exec(new Error().stack.split('\n')[1])[1]) + 3
   const start = async ({ store }) => {
     store.set('started', true)
-    setTimeout(() => sleep(50), 100)
+    setTimeout(() => void sleep(50), 100)
     return {}
   }
   const { trace: events, run: steps } = splitIntoSteps(await trace({ servers: cluster(start), checks: [] }))

@@ -58,7 +58,7 @@ export function findRepeatedOperations(
   isLinearizable: (operations: readonly Operation[]) => boolean,
 ): Operation[] {
   const end = blocked.completed!
-  const toPending = ({ id, process, input, invoked }: Operation): Operation => ({
+  const toPending = ({ id, process, input, invoked }: Operation<unknown>): Operation => ({
     id,
     process,
     input,

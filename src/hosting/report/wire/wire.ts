@@ -1,4 +1,3 @@
-import { formatValue, findThrowLocation, appendLocation } from '../../../engine/input/index.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import {
   asText,
@@ -7,18 +6,15 @@ import {
   getHttp2Format,
   type MessageFormat,
 } from '../../../engine/trace/message-format.js'
-import {
-  isHttpRequestStart,
-  extractBodyText,
-  formatStartLine,
-  splitHttpMessage,
-} from '../../../engine/trace/http-format.js'
+import { isHttpRequestStart } from '../../../engine/trace/http-format.js'
 import type { SocketWrites } from '../../../engine/trace/socket-writes.js'
 import { readHttpOrWebSocket } from './websocket-format.js'
 import { isCorrupted, isDatagram, findSendEvent, findSentPayload } from '../../../tools/report/messages.js'
 import type { SentPart } from '../../../tools/report/trace-reader.js'
 import { groupBy } from '../../../tools/report/values.js'
 import { formatFrame, readFrames } from './frames.js'
+import { bufferOf, checked, damagedText, describeWrite, joined, notDecoded } from './decoding.js'
+import { findPauses, splitAtPauses } from './http-parts.js'
 import { MessageTexts } from './message-texts.js'
 import { concealPart } from '../../../engine/input/secrets/conceal.js'
 
@@ -355,7 +351,10 @@ export class Wire {
     const ends: number[] = []
     let bytes = ''
     for (const n of numbers) ends.push((bytes += stream.parts.get(n)!).length)
-    const pauses = this.findPauses(stream, numbers)
+    const pauses = findPauses(
+      numbers.map((n, i) => ({ end: ends[i], at: this.trace.get(stream.sendings.get(n)!).at })),
+      (offset) => this.findWrite(stream, offset)?.event,
+    )
     let at = 0
     // Call it with ascending positions.
     const segmentAt = (place: number): number => {
@@ -382,7 +381,7 @@ export class Wire {
         )
           ?.map(checked)
           .flatMap((message) =>
-            format === HTTP ? this.splitByWrites(message, stream, bytes, pauses) : message,
+            format === HTTP ? splitAtPauses(bytes, message, pauses, !stream.isEnded) : message,
           )
           .filter(({ text, to, from }) => text !== '' && to > from && from < bytes.length)
           .map((message) => ({
@@ -398,38 +397,6 @@ export class Wire {
       stream.messages = asSent(notDecoded(error))
     }
     return stream.messages
-  }
-
-  /** Returns the offsets in a stream at which its program has written again after some time. */
-  private findPauses(stream: Stream, numbers: readonly number[]): number[] {
-    const timeOf = (n: number): number => this.trace.get(stream.sendings.get(n)!).at
-    let offset = 0
-    return numbers.flatMap((n, i) => {
-      const begin = offset
-      offset += stream.parts.get(n)!.length
-      const [before, after] = [begin - 1, begin].map((at) => this.findWrite(stream, at))
-      const isSameWrite = before !== undefined && before.event === after?.event
-      return i > 0 && offset > begin && timeOf(n) > timeOf(numbers[i - 1]) && !isSameWrite ? begin : []
-    })
-  }
-
-  /** Divides an HTTP message at the pauses within it, so that each arrival shows only its own data. */
-  private splitByWrites(
-    message: DecodedMessage,
-    { isEnded }: Stream,
-    bytes: string,
-    pauses: readonly number[],
-  ): DecodedMessage[] {
-    const { from, to, text } = message
-    const cuts = pauses.filter((at) => at > from && at < to)
-    if (text.startsWith('WebSocket ')) return [message]
-    if (formatStartLine(bytes.slice(from, to)) !== undefined)
-      return splitHttpMessage(bytes, message, cuts, !isEnded)
-    // The body of a response without a length lasts until the connection closes.
-    return [...cuts, to].map((end, i) => {
-      const begin = cuts[i - 1] ?? from
-      return cuts.length === 0 ? message : { text: asText(bytes.slice(begin, end)), from: begin, to: end }
-    })
   }
 
   /** Returns everything that the client of a connection has sent. */
@@ -454,42 +421,6 @@ export class Wire {
     if (isHttpRequestStart(asked) || /^HTTP\/1/.test(bytes)) return HTTP
     return [...this.formats.values()].find((format) => format.recognises?.(asked) === true)
   }
-}
-
-/** Joins the messages of one event. A message that continues the stream of the one before it does not repeat its number. */
-export function joined(texts: readonly string[]): string {
-  const streamOf = (text = ''): string | undefined => /^(?:[A-Za-z]+ \S+ )?(#\d+)(?: |$)/.exec(text)?.[1]
-  return texts.reduce((all, text, i) => {
-    const stream = streamOf(texts[i - 1])
-    return stream !== undefined && text.startsWith(`${stream} `)
-      ? all + text.slice(stream.length)
-      : `${all}; ${text}`
-  })
-}
-
-/** Checks a message of a format, because one in JavaScript has no types. */
-function checked(message: DecodedMessage): DecodedMessage {
-  const { text, from, to } = message
-  if (typeof text === 'string' && Number.isInteger(from) && Number.isInteger(to)) return message
-  throw new TypeError(`read returned ${formatValue(message)}; expected { text, from, to }`)
-}
-
-/** Only runs of programs have bytes to decode, and they need Node. */
-const bufferOf = (data: string): Uint8Array =>
-  (globalThis as unknown as { Buffer: { from(text: string, encoding: string): Uint8Array } }).Buffer.from(
-    data,
-    'latin1',
-  )
-
-const notDecoded = (error: unknown): string =>
-  `(not decoded: ${appendLocation(error instanceof Error ? error.message : String(error), findThrowLocation(error))}) `
-
-const describeWrite = (data: string): string | undefined =>
-  formatStartLine(data) === undefined ? describeBytes(data) : extractBodyText(data)
-
-function damagedText(segment: unknown): string {
-  const { data } = (segment ?? {}) as { readonly data?: unknown }
-  return (typeof data === 'string' ? extractBodyText(data) : undefined) ?? 'a message'
 }
 
 function isSegment(payload: unknown): payload is Segment {

@@ -35,6 +35,9 @@ const isOpenable = (value: unknown, depth: number): value is Readonly<Record<str
   Object.keys(value).length > 0 &&
   Object.keys(value).length <= MAX_FIELDS
 
+const isAddress = (field: string, value: unknown, { from, to }: AddressedContent): boolean =>
+  (value === from && SENDER_FIELD.test(field)) || (value === to && RECEIVER_FIELD.test(field))
+
 const isDefault = (value: unknown): boolean =>
   typeof value === 'object' && value !== null ? Object.keys(value).length === 0 : !value
 
@@ -78,10 +81,8 @@ export class MessageFields {
     }
   }
 
-  private select(
-    { name, content, from, to }: AddressedContent,
-    isKept: (sample: Sample) => boolean,
-  ): unknown {
+  private select(message: AddressedContent, isKept: (sample: Sample) => boolean): unknown {
+    const { name, content } = message
     this.compareAdded()
     const visit = (value: unknown, path: string, field: string, depth: number): unknown => {
       if (isOpenable(value, depth)) {
@@ -103,9 +104,9 @@ export class MessageFields {
       }
       const sample = this.ofAll.get(path)
       if (depth === 0 || sample === undefined) return value
-      const isAddress =
-        (value === from && SENDER_FIELD.test(field)) || (value === to && RECEIVER_FIELD.test(field))
-      return isAddress || this.isUnused(name, path) || !isKept(sample) ? undefined : value
+      return isAddress(field, value, message) || this.isUnused(name, path) || !isKept(sample)
+        ? undefined
+        : value
     }
     return visit(content, '', '', 0)
   }

@@ -18,9 +18,11 @@ export interface StepList {
   readonly listed: readonly TraceStep[]
   /** The steps that every table has: the violating steps with their senders, those that the violation and the plan name, and the violating node's last ones. */
   readonly pinned: ReadonlySet<TraceStep>
+  /** The steps with lost, late or duplicated messages, if they are few. */
+  readonly disturbed: ReadonlySet<TraceStep>
   /** The steps in which programs set up their connections without a problem. */
   readonly setUp: ReadonlySet<TraceStep>
-  /** Returns whether a step is a fault of a small plan, has a message that the plan names, or has one of the few that faults have disturbed. */
+  /** Returns whether a step is a fault of a small plan, has a message that the plan names, or is in `disturbed`. */
   readonly isFault: (step: TraceStep) => boolean
   /** Returns whether a step begins or ends an operation of a small plan, or one that the violation names. */
   readonly isOperation: (step: TraceStep) => boolean
@@ -69,12 +71,12 @@ export function listSteps(run: Steps, past: CausalPast, plan: Plan, violation: V
     ...past.senders,
     ...findStepsAtNamedTimes(steps, violation),
     ...findLastSteps(past.ends.at(-1)),
-    ...steps.filter(isFault),
+    ...steps.filter(isOfPlan),
   ])
   const setUp = findSetUpSteps(steps, (step) => !changesSomething(step) && !step.operation && !hasLoss(step))
   const needsRow = (step: TraceStep): boolean => {
     const { event, sent } = step
-    if (pinned.has(step) || hasError(step)) return true
+    if (pinned.has(step) || disturbed.has(step) || hasError(step)) return true
     if (setUp.has(step)) return false
     const isHost = run.hosts.has(event.node)
     // A hosted program logs the same startup lines in every run. Show them only if it exits during startup.
@@ -92,6 +94,7 @@ export function listSteps(run: Steps, past: CausalPast, plan: Plan, violation: V
     complete,
     listed: listed.length > 0 ? listed : steps,
     pinned,
+    disturbed,
     setUp,
     isFault,
     isOperation,

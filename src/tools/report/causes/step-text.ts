@@ -10,25 +10,17 @@ import { type Change, collectScalars } from './changes.js'
 import type { Explanation } from './explanation.js'
 import { type Effect, joinEffects, Priority, getChangePriority } from './effects.js'
 import { isNameless } from './envelopes.js'
+import { type DetailLevel, LIMITS } from './detail-levels.js'
 import { shortenFrames } from './frames.js'
 import { isChangeShown, isSameChange, isValueShown } from './repeated-changes.js'
-import { getMessageTitle, isOpaqueName, toAddressedContent } from './step-kinds.js'
+import { getRowContent, getRowTitle } from './message-text.js'
+import { isOpaqueName } from './step-kinds.js'
 import { changesSomething } from './step-list.js'
 import type { Write } from './disk-contents.js'
 import type { Message, TraceStep } from './steps.js'
 import { describeSegment, describeStall, describeTimer, describeWake } from './trigger-text.js'
 import { describeLoss, describeRecord, findLostWrites } from './write-text.js'
 
-/** `compact` is for rows that would not fit on one line. `all` leaves out no effect of a step, and `uncut` also shortens no value. */
-export type DetailLevel = 'compact' | 'usual' | 'all' | 'uncut'
-
-/** The limits of each detail level: the length of a value, the extra length for fields that differ between rows, and the numbers of listed items. */
-const LIMITS = {
-  compact: { value: 20, extra: 8, changes: 3, effects: 4, logs: 2 },
-  usual: { value: 50, extra: 110, changes: 10, effects: 4, logs: 3 },
-  all: { value: 50, extra: 110, changes: Infinity, effects: Infinity, logs: Infinity },
-  uncut: { value: Infinity, extra: 0, changes: Infinity, effects: Infinity, logs: Infinity },
-}
 /** The maximum numbers of characters of a program's message and of a log line. */
 const MAX_MESSAGE_LENGTH = 160
 const MAX_ERROR_LENGTH = 240
@@ -62,7 +54,7 @@ export class StepFormatter {
       this.connections.set(link, [...new Set(own.map(({ received }) => received!.connection))])
     this.shortener = new ValueShortener(
       steps.flatMap(({ received, changes, writes, results, sent }) => [
-        ...[received, ...sent].map((message) => message && this.content(message)),
+        ...[received, ...sent].map((message) => message && getRowContent(message, this.context.hasAll)),
         ...changes.flatMap(({ from, to }) => [from, to]),
         ...[...writes, ...results].map(({ payload }) => payload),
       ]),
@@ -103,7 +95,7 @@ export class StepFormatter {
     const when = remarks.length === 0 ? '' : ` (${remarks.join(', ')})`
     const isDamaged = !message.isOfProgram && isCorrupted(event, trace)
     const text = isDamaged ? describeEvent(event, trace, wire, { show: this.show }) : undefined
-    return `${text ?? `← ${this.sender(step)} ${this.isSummarized(step) ? this.title(message) : this.message(message)}`}${when}`
+    return `${text ?? `← ${this.sender(step)} ${this.isSummarized(step) ? getRowTitle(message, this.context.trace) : this.message(message)}`}${when}`
   }
 
   /** Returns whether to mark a message as overtaken. The connections of a program without visible state are independent of each other. */
@@ -194,26 +186,9 @@ export class StepFormatter {
     const { name, isOfProgram } = message
     if (isOfProgram)
       return shortenFrames(abbreviate(name, Infinity), this.limit(MAX_MESSAGE_LENGTH), MAX_MESSAGE_LENGTH)
-    const content = this.content(message)
+    const content = getRowContent(message, this.context.hasAll)
     const text = content === undefined ? '{}' : this.show(content)
-    return text === '{}' ? this.title(message) : `${this.title(message)} ${text}`
-  }
-
-  /** Returns the name of a message with its label. A process's label for a named message only repeats fields, so it is left to the figure. */
-  private title(message: Message): string {
-    const isOfMember = [message.sender?.event.node, message.to].some((node) =>
-      this.context.trace.processes.labelledMembers.has(node!),
-    )
-    return isOfMember || message.isForeign ? getMessageTitle(message) : message.name
-  }
-
-  /** Returns the content of a message. A long one loses the fields that say nothing. */
-  private content(message: Message): unknown {
-    const { content, fields } = message
-    const most = LIMITS.usual.value
-    if (fields === undefined || this.context.hasAll || formatPlain(content, most + 1).length <= most)
-      return content
-    return fields.omitUnused(toAddressedContent(message))
+    return getRowTitle(message, this.context.trace) + (text === '{}' ? '' : ` ${text}`)
   }
 
   readonly show = (value: unknown): string =>
@@ -357,12 +332,13 @@ export class StepFormatter {
 
   /** Describes messages. A broadcast is one entry. */
   private sent(step: TraceStep): Effect[] {
+    const { trace, hasAll } = this.context
     const isCompact = this.detail === 'compact' && !this.isViolating(step)
     // Compact rows show only the kind of a sent message. Replies keep their content, because the caller may show no effect of it.
     const isNamed = (one: Message): boolean =>
-      isCompact && !one.isOfProgram && !one.isAnswer && !isNameless(this.title(one))
+      isCompact && !one.isOfProgram && !one.isAnswer && !isNameless(getRowTitle(one, trace))
     const keyOf = (one: Message): string =>
-      `${this.title(one)} ${isNamed(one) ? '' : formatPlain(this.content(one), this.limit(MAX_ERROR_LENGTH))}`
+      `${getRowTitle(one, trace)} ${isNamed(one) ? '' : formatPlain(getRowContent(one, hasAll), this.limit(MAX_ERROR_LENGTH))}`
     // Between hosted programs without visible state, the receiver's row represents the send too.
     const isImplied = this.context.run.isOpaque(step.event.node) && step.received?.isOfProgram !== false
     const unseen = step.sent.filter(
@@ -374,7 +350,7 @@ export class StepFormatter {
       const isShown = same.some(({ receiver }) => this.shown.has(receiver))
       const name = first.isOfProgram
         ? abbreviate(first.name, this.limits.value + this.limits.extra)
-        : this.title(first)
+        : getRowTitle(first, trace)
       const isLost = same.every(isDropped)
       return {
         text: this.sending(same, isNamed(first) || isShown ? name : this.message(first), isCompact),
