@@ -24,8 +24,9 @@ export function findDisturbedSteps(
   { faults }: Plan,
 ): TraceStep[] {
   const words = new Set(violation.message.match(/[\w-]+/g))
+  // A partition has one fate, whether it has begun before or after the sending.
   const getReason = ({ payload }: TraceEvent): string =>
-    faults.length <= MAX_DISTINGUISHED_FAULTS ? String(payload) : 'lost'
+    faults.length <= MAX_DISTINGUISHED_FAULTS ? String(payload).replace(' while under way', '') : 'lost'
   const all = steps.flatMap((step): Disturbance[] => {
     const { received, sent } = step
     const fate = received && (received.repeat ?? (isLate(received) ? 'late' : undefined))
