@@ -10,7 +10,10 @@ import { kv } from 'seedbed/check'
 import { cluster } from 'seedbed/node'
 import { assertPasses } from 'seedbed/test'
 
-/** @typedef {(n: number) => any} Make - returns the nth value */
+/** @typedef {(n: number) => unknown} Make - returns the nth value */
+/** @typedef {{ seen: number, value?: unknown }} State */
+/** @typedef {State & { env: import('seedbed').Env }} Server */
+/** @typedef {Pick<import('seedbed').ScenarioOptions, 'servers' | 'clients' | 'faults'> & { checks?: import('seedbed/check').Check[] }} Parts */
 
 /** An entry of a collection counts as this many bytes. */
 const ENTRY_BYTES = 16
@@ -29,7 +32,7 @@ const kinds = {
   set: (n, size) => new Set(createEntries(n, size).map(([, value]) => value)),
 }
 
-/** @param {(self: any) => void} act - what a server does every 20 ms */
+/** @param {(self: Server) => void} act - what a server does every 20 ms */
 const createProcess = (act) =>
   class {
     seen = 0
@@ -48,7 +51,7 @@ const createProcess = (act) =>
     receive() {}
   }
 
-/** @param {(member: import('seedbed/node').ClusterMember, state: any) => void} act - what a member does every 20 ms */
+/** @param {(member: import('seedbed/node').ClusterMember, state: State) => void} act - what a member does every 20 ms */
 const createCluster = (act) =>
   cluster((member) => {
     const state = { seen: 0 }
@@ -64,35 +67,54 @@ const createCluster = (act) =>
 function createStore(make) {
   class Store {
     seen = 0
+    /** @type {Map<string, unknown>} */
     data = new Map()
-    /** @param {any} request */
+    /** @param {{ f: string, key: string, value?: unknown }} request */
     serve({ f, key, value }) {
       this.seen++
       return f === 'get' ? this.data.get(key) : void this.data.set(key, value)
     }
   }
-  /** @param {any} site */
-  const request = ({ n, random }) => ({ key: `k${n % 3}`, ...(random.chance(0.5) ? { f: 'get' } : { f: 'put', value: make(n) }) })
+  /** @param {{ n: number, random: import('seedbed').Env['random'] }} site */
+  const request = ({ n, random }) => ({
+    key: `k${n % 3}`,
+    ...(random.chance(0.5) ? { f: 'get' } : { f: 'put', value: make(n) }),
+  })
   const clients = callers(['n1'], { count: 2, requests: 25, retries: 0, request })
   return { servers: { count: 1, process: Store }, clients, faults: [], checks: [linearizable(kv())] }
 }
 
-/** @param {(self: any) => void} act */
+/** @param {(self: Server) => void} act */
 const withProcess = (act) => ({ servers: { count: 3, process: createProcess(act) } })
 
-/** @type {Record<string, { isPlain?: true, build: (make: Make) => any }>} */
+/** @type {Record<string, { isPlain?: true, build: (make: Make) => Parts }>} */
 const places = {
-  message: { isPlain: true, build: (make) => withProcess(({ env, seen }) => env.send(env.peers[0], { type: 'put', value: make(seen) })) },
+  message: {
+    isPlain: true,
+    build: (make) =>
+      withProcess(({ env, seen }) => env.send(env.peers[0], { type: 'put', value: make(seen) })),
+  },
   field: { build: (make) => withProcess((self) => (self.value = make(self.seen >> 3))) },
   operation: { isPlain: true, build: createStore },
-  disk: { isPlain: true, build: (make) => withProcess(({ env, seen }) => env.disk.append('log', { value: make(seen) })) },
-  'member message': { build: (make) => ({ servers: createCluster(({ send, peers }, { seen }) => send(peers[0], { value: make(seen) })) }) },
-  'member field': { build: (make) => ({ servers: createCluster((_, state) => (state.value = make(state.seen >> 3))) }) },
-  'member store': { build: (make) => ({ servers: createCluster(({ store }, { seen }) => store.set('value', make(seen))) }) },
+  disk: {
+    isPlain: true,
+    build: (make) => withProcess(({ env, seen }) => env.disk.append('log', { value: make(seen) })),
+  },
+  'member message': {
+    build: (make) => ({
+      servers: createCluster(({ send, peers }, { seen }) => send(peers[0], { value: make(seen) })),
+    }),
+  },
+  'member field': {
+    build: (make) => ({ servers: createCluster((_, state) => (state.value = make(state.seen >> 3))) }),
+  },
+  'member store': {
+    build: (make) => ({ servers: createCluster(({ store }, { seen }) => store.set('value', make(seen))) }),
+  },
   'member file': {
     build: (make) => ({
       servers: createCluster((_, { seen }) => {
-        writeFileSync('/value', make(seen))
+        writeFileSync('/value', /** @type {string | Buffer} */ (make(seen)))
         readFileSync('/value')
       }),
     }),
@@ -109,7 +131,11 @@ async function measure(place, kind, size, colour) {
   const pool = Array.from({ length: 8 }, (_, n) => kinds[kind](n, size))
   const { checks = [], ...parts } = places[place].build((n) => pool[n % pool.length])
   const limit = colour === 'red' ? 20 : 1000
-  const few = ensure('few', (/** @type {any} */ { n1 }) => (place.startsWith('member') ? n1.view : n1).seen < limit || 'many')
+  const few = ensure(
+    'few',
+    (/** @type {{ n1: State & { view: State } }} */ { n1 }) =>
+      (place.startsWith('member') ? n1.view : n1).seen < limit || 'many',
+  )
   const faults = nemesis({ except: ['disks', 'crash', 'kill'] })
   const system = scenario({ name: 'values', faults, duration: 1000, ...parts, checks: [...checks, few] })
   const begun = process.cpuUsage()
@@ -125,7 +151,10 @@ const others = values.kind ?? Object.keys(kinds).slice(1)
 const isAllowed = (place, kind) =>
   kind === 'bytes' || (place !== 'member file' && !(places[place].isPlain && ['map', 'set'].includes(kind)))
 
-console.log(`| place | test | kB | text, ms | ${others.join(' | ')} |\n|---|---|${'--:|'.repeat(others.length + 2)}`)
+// The tests print their own summaries, so the table comes at the end.
+const rows = [
+  `| place | test | kB | text, ms | ${others.join(' | ')} |\n|---|---|${'--:|'.repeat(others.length + 2)}`,
+]
 for (const place of values.place ?? Object.keys(places))
   for (const colour of values.colour ?? ['green', 'red']) {
     const allowed = others.filter((kind) => isAllowed(place, kind))
@@ -136,8 +165,11 @@ for (const place of values.place ?? Object.keys(places))
       const text = await measure(place, 'text', size, colour)
       const cells = []
       for (const kind of others)
-        cells.push(allowed.includes(kind) ? ((await measure(place, kind, size, colour)) / text).toFixed(1) : '')
-      console.log(`| ${[place, colour, kb, text.toFixed(0), ...cells].join(' | ')} |`)
+        cells.push(
+          allowed.includes(kind) ? ((await measure(place, kind, size, colour)) / text).toFixed(1) : '',
+        )
+      rows.push(`| ${[place, colour, kb, text.toFixed(0), ...cells].join(' | ')} |`)
     }
   }
+console.log(rows.join('\n'))
 rmSync(folder, { recursive: true })

@@ -64,6 +64,10 @@ const benchmarks = {
     file: 'bench/reports.mjs',
     does: 'measures the time from a failing seed to its report',
   },
+  'large-values': {
+    file: 'bench/large-values.mjs',
+    does: 'compares the cost of bytes and collections with that of text',
+  },
   bare: {
     file: 'bench/bare/index.ts',
     does: 'compares the speed of a campaign with that of a bare simulator',

@@ -224,7 +224,8 @@ function computeObjectKey(value: object, rules: KeyRules): string {
     const kind = getValueKind(value)
     if (!rules.listsBytes && (kind === 'bytes' || kind === 'buffer')) return computeBinaryKey(value, kind)
     if (kind === 'hidden') key += rules.hidden(value)
-    else if (kind !== 'record' && kind !== 'bytes') return computeBuiltInKey(kind, readContents(value, kind), rules)
+    else if (kind !== 'record' && kind !== 'bytes')
+      return computeBuiltInKey(kind, readContents(value, kind), rules)
   }
   for (const name of Object.keys(record).sort()) {
     // Skips undefined properties, so that `{ a: undefined }` equals `{}`.

@@ -19,6 +19,7 @@ import { getDetection } from '../run/late-findings.js'
 import { upgradeFailure } from '../../stored/failure.js'
 import { concealFailure, revealFailure } from './failure-secrets.js'
 import { checkScenario } from '../scenario/scenario.js'
+import { decodeRequests, encodeRequests } from '../run/stored-requests.js'
 
 /** The version of the failure file. Older files are converted when they are read. @public */
 export const FAILURE_VERSION = 2
@@ -146,7 +147,13 @@ export function failureOf(result: RunResult, scenario: string): Failure {
     ...(situation && { situation }),
     trail: trace.trail.toString(),
   }
-  return Object.defineProperty(failure, 'toJSON', { value: () => concealFailure(failure) })
+  return Object.defineProperty(failure, 'toJSON', { value: () => toStoredFailure(failure) })
+}
+
+/** Returns a failure as a file has it: with references in place of its secrets, and with requests that JSON keeps whole. @internal */
+export function toStoredFailure(failure: Failure): Failure {
+  const concealed = concealFailure(failure)
+  return { ...concealed, plan: encodeRequests(concealed.plan) }
 }
 
 /** Returns the violation that describes a run that did not pass. */
@@ -214,7 +221,8 @@ export function failureIn(stored: unknown): Failure {
     })
   for (const list of ['faults', 'furtherFaults'] as const)
     result.output.plan[list]?.forEach((fault, i) => parseFault(fault, `plan.${list}[${i}]`))
-  return result.output as Failure
+  const failure = result.output as Failure
+  return { ...failure, plan: decodeRequests(failure.plan) }
 }
 
 /**

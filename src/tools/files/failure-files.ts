@@ -7,7 +7,8 @@ import { version } from '../system/own-package.js'
 import { refuseTooLarge } from './read-failure.js'
 import { type Reference, writeReference } from './reference.js'
 import { statOf, writeVerbatim } from './write-whole.js'
-import { concealFailure, getConcealedInput } from '../../runs/search/failure-secrets.js'
+import { getConcealedInput } from '../../runs/search/failure-secrets.js'
+import { toStoredFailure } from '../../runs/search/failure.js'
 
 /** Marks a failure as a run of this version. Another version may run the same plan differently. */
 export const withVersion = (failure: Failure): Failure => ({ ...failure, writtenBy: version() })
@@ -20,7 +21,7 @@ const testFrom = (folder: string, { test }: Failure): Failure['test'] =>
 export function writeFailure(path: string, failure: Failure, reference: Reference): void {
   const test = testFrom(dirname(path), failure)
   const text = failureText({
-    ...concealFailure(withVersion(failure)),
+    ...toStoredFailure(withVersion(failure)),
     test,
     scenario: writeReference(reference, dirname(path)),
   })

@@ -18,7 +18,9 @@ import { withLock } from './lock.js'
 import { readWith } from './read-failure.js'
 import { followLinks } from '../system/follow-links.js'
 import { writeVerbatim } from './write-whole.js'
-import { concealFailure, getConcealedInput } from '../../runs/search/failure-secrets.js'
+import { getConcealedInput } from '../../runs/search/failure-secrets.js'
+import { encodeRequests } from '../../runs/run/stored-requests.js'
+import { toStoredFailure } from '../../runs/search/failure.js'
 
 /** A failure that a test found earlier. */
 export interface Regression extends StoredTestMetadata {
@@ -111,7 +113,7 @@ export const idOf = (failure: Failure): string => hashInput(getConcealedInput(fa
 
 /** Returns the id that a failure has in a file that contains the values of its secrets. */
 export function hashInput({ seed, parameters, mutant, violation, plan }: Failure): string {
-  const { software: _, nodeDefaults: __, legacy: ___, ...planned } = plan
+  const { software: _, nodeDefaults: __, legacy: ___, ...planned } = encodeRequests(plan)
   const sorted = (_key: string, value: unknown): unknown =>
     isObject(value) ? Object.fromEntries(Object.entries(value).sort(byKey)) : value
   const text = JSON.stringify([seed, parameters, mutant, violation.check, planned], sorted)
@@ -199,7 +201,7 @@ function textOf(all: readonly Regression[]): string {
   const lines = [...unique]
     .sort(byKey)
     .map(([, { test, owner, shared, retired, shrinking, runner, uses, duration, failure, fixed }]) => {
-      const short = failureIn({ ...concealFailure(failure), test: undefined, trail: '' })
+      const short = toStoredFailure(failureIn({ ...toStoredFailure(failure), test: undefined, trail: '' }))
       return `    ${JSON.stringify({ test, id: idOf(failure), owner, shared, retired, shrinking, runner, uses, duration, failure: short, fixed })}`
     })
   return `{\n  "seedbed": "regressions",\n  "regressions": [\n${lines.join(',\n')}\n  ]\n}\n`

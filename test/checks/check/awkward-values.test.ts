@@ -563,3 +563,24 @@ describe('keys', () => {
     },
   )
 })
+
+it('typed arrays are equal, and have one key, exactly if they have the same numbers', () => {
+  const long = (last: number) => Buffer.concat([Buffer.alloc(20_000, 0x80), Buffer.of(last)])
+  const groups = [
+    [Uint8Array.of(1, 2), Buffer.of(1, 2), Float64Array.of(1, 2)],
+    [Uint8Array.of(1, 2).buffer, new DataView(Uint8Array.of(0, 1, 2).buffer, 1)],
+    [Int16Array.of(257, 2), Float32Array.of(257, 2)],
+    [BigInt64Array.of(257n, 2n)],
+    [Float64Array.of(1.5, 2)],
+    [{ 0: 1, 1: 2 }],
+    ['\u0001\u0002'],
+    [long(0x81), long(0x81)],
+    [long(0x82)],
+  ]
+  const values = groups.flatMap((group, i) => group.map((value) => ({ value, i })))
+  for (const one of values)
+    for (const other of values) {
+      expect(sameValue(one.value, other.value)).toBe(one.i === other.i)
+      expect(valueKey(one.value) === valueKey(other.value)).toBe(one.i === other.i)
+    }
+})

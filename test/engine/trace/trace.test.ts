@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { eventKindNames, NONE } from '../../../src/engine/kernel/observer.js'
 import { Digest, digestOf, Recorder, Trace } from 'seedbed/trace'
 import { Lab } from '../../lab.js'
+import { showState } from '../../../src/engine/trace/show-state.js'
 
 const word = fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 })
 const recorded = fc.tuple(
@@ -165,4 +166,15 @@ describe('a trace', () => {
     expect(kept.trace!.trail.toString().slice(-2)).toBe(kept.digest.toString().slice(-2))
     expect([bare.trace, bare.events, bare.digest.toString()]).toEqual([null, 5000, kept.digest.toString()])
   })
+})
+
+it('the state of a process shows the size and a few parts of a large value', () => {
+  const entries = Array.from({ length: 1000 }, (_, i) => [`k${i}`, i] as const)
+  expect(
+    [Buffer.alloc(1000, 7), new Map(entries), Object.fromEntries(entries)].map((value) => showState(value)),
+  ).toEqual([
+    '[996 more, 7, 7, 7, 7]',
+    '{996 more, k996: 996, k997: 997, k998: 998, k999: 999}',
+    '{994 more, k0: 0, k1: 1, k2: 2, k3: 3, k4: 4, k5: 5}',
+  ])
 })

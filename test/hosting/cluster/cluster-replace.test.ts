@@ -167,13 +167,15 @@ describe('loadModule', () => {
     expect(estimateWork(two, false)).toBeGreaterThan(estimateWork(one, false))
   })
 
-  it("suggests replacing the slowest package only if loading dominates the test's duration", () => {
+  it("names the costly packages and the saving, only if it is a sixth of the test's duration", () => {
     const times = new Map([
       ['ms', 100],
       ['zod/v4', 5000],
     ])
-    expect(formatLoadingHint(times, 10_000)).toMatch(/50 %.*replace: \{ 'zod\/v4': zodV4 \}/)
-    expect(formatLoadingHint(times, 20_000)).toBeUndefined()
+    expect(formatLoadingHint(times, 10_000)).toMatch(/5 of 10 s.*replace: \{ 'zod\/v4': zodV4 \}/s)
+    expect(formatLoadingHint(times, 40_000)).toBeUndefined()
+    times.set('yjs', 2000)
+    expect(formatLoadingHint(times, 40_000)).toMatch(/7 of 40 s.*replace: \{ 'zod\/v4': zodV4, yjs \}/s)
   })
 })
 

@@ -84,3 +84,12 @@ it('a regression stored by 1.1.0 is outdated only if its request format is gone 
   const withTip = billing({ request: (n) => ({ f: 'pay', bill: `b${n}`, tip: 1 }) })
   expect(await detectOutdatedRegression({ failure }, { scenario: withTip })).toBeUndefined()
 })
+
+it('the length of a byte array is no part of the shape of a request', () => {
+  const withBytes = (length: number) =>
+    billing({ request: (n) => ({ f: 'pay', bill: `b${n}`, scan: Buffer.alloc(length) }) })
+  const operations = [{ ...plan.operations[0], input: { f: 'pay', bill: 'b77', scan: Buffer.alloc(2) } }]
+  expect(listCommonPlanTraits({ ...failure, plan: { ...plan, operations } }, withBytes(3))).toContain(
+    'requests {bill, f, scan}',
+  )
+})

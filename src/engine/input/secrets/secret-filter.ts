@@ -114,7 +114,7 @@ export function mapScalars<T>(
 ): T {
   const map = (value: unknown, field: string, isInput: boolean): unknown => {
     if (typeof value === 'string' || typeof value === 'number') return change(value, field, isInput)
-    if (typeof value !== 'object' || value === null) return value
+    if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value
     if (Array.isArray(value)) {
       const items = value.map((item) => map(item, field, isInput))
       return items.every((item, i) => Object.is(item, value[i])) ? value : items

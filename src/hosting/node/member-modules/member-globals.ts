@@ -5,6 +5,7 @@ import { requiredNames } from '../global-names.js'
 import { findSharedChange, OwnBuiltIns, restoreAfterRun } from '../own-built-ins.js'
 import { OwnGlobals } from '../own-globals.js'
 import { OwnSettings, SETTINGS_OF_TEST } from '../own-settings.js'
+import { chargePackages } from './load-times.js'
 
 /** Reports at the end of a run a change that came too late to be isolated. */
 const SHARED_BUILT_INS = {
@@ -21,6 +22,8 @@ export class MemberGlobals {
   private readonly use: GlobalsIsolationState
   private readonly settings: OwnSettings
   private readonly builtIns: OwnBuiltIns | undefined
+  /** The packages that have added a global. They cause the isolation, which slows each event. */
+  private readonly writers: string[] = []
 
   constructor(env: HostEnv) {
     this.use = findGlobalsUse(env.belongingsOf(env.id))?.modules ?? { skipsIsolation: false }
@@ -41,12 +44,26 @@ export class MemberGlobals {
     this.builtIns?.watch()
   }
 
+  watchPackage(specifier: string, load: () => void): void {
+    const count = Reflect.ownKeys(globalThis).length
+    load()
+    if (this.isIsolated && Reflect.ownKeys(globalThis).length > count) this.writers.push(specifier)
+  }
+
   install(): void {
+    chargePackages(this.writers, this.installNow)
+  }
+
+  uninstall(): void {
+    chargePackages(this.writers, this.uninstallNow)
+  }
+
+  private readonly installNow = (): void => {
     this.settings.install()
     this.builtIns?.install()
   }
 
-  uninstall(): void {
+  private readonly uninstallNow = (): void => {
     const { settings, builtIns } = this
     builtIns?.uninstall()
     settings.uninstall()

@@ -5,7 +5,7 @@ import { type By, isPath } from '../graph/search.js'
 import { isOfPackage } from '../../../tools/system/loops.js'
 import type { MemberGlobals } from './member-globals.js'
 import { recordImport } from './import-log.js'
-import { timeLoading } from './load-times.js'
+import { chargePackages } from './load-times.js'
 import { LoadedClasses } from './loaded-classes.js'
 import { type ModuleRequest, unresolvedError } from './module-request.js'
 import { ViteEnv } from './vite-env.js'
@@ -66,7 +66,7 @@ export class MemberModules implements MemberHooks {
     if (specifier === undefined || this.isTiming) return load()
     this.isTiming = true
     try {
-      timeLoading(specifier, load)
+      this.globals.watchPackage(specifier, () => chargePackages([specifier], load))
     } finally {
       this.isTiming = false
     }

@@ -202,7 +202,8 @@ export async function shrinkTraced(
   return (await shrinking())!
 }
 
-const serialiseEvents = ({ faults, operations }: Plan): string => JSON.stringify(abbreviateRequests({ faults, operations }))
+const serialiseEvents = ({ faults, operations }: Plan): string =>
+  JSON.stringify(abbreviateRequests({ faults, operations }))
 
 /** Returns a signal that is also aborted when the time limit has passed. @throws InputError for an invalid limit */
 function createDeadlineSignal({

@@ -6,10 +6,11 @@ import { toStorableSummary } from '../run/journal.js'
 import { formatCliError } from '../sentence.js'
 import { startThreads, type ThreadPool } from '../threads/pool.js'
 import { readOverdueMs, withSeedWatchdog } from '../threads/watch.js'
-import { compressResult, type QueueJob } from './jobs.js'
+import { compressResult, mapPlan, type QueueJob } from './jobs.js'
 import { type QueuedCampaign, resolveSubject } from './order.js'
 import type { QueueStore } from './queue-store.js'
 import { revealRecord } from '../../../engine/input/secrets/references.js'
+import { decodeRequests } from '../../../runs/run/stored-requests.js'
 
 /** A job fails when this many workers have died with it, because it is then the likely cause. */
 const MAX_WORKER_CRASHES = 5
@@ -58,7 +59,7 @@ export class CampaignWorker {
   private async take(job: Job<QueueJob, string>, token: string | undefined): Promise<string> {
     this.taken.set(job, token)
     try {
-      return compressResult(await this.resultOf(revealRecord(job.data)))
+      return compressResult(await this.resultOf(mapPlan(revealRecord(job.data), decodeRequests)))
     } catch (error) {
       // This error tells BullMQ that the job is waiting again and has not failed.
       throw this.ended ? new this.store.bullmq.WaitingError() : error

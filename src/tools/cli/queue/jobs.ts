@@ -3,6 +3,9 @@ import type { ShrinkTask } from '../../campaign/executor.js'
 import { replaceJsonValue } from '../output/print.js'
 import type { QueuedCampaign } from './order.js'
 import { concealRecord, revealRecord } from '../../../engine/input/secrets/references.js'
+import { decodeRequests, encodeRequests } from '../../../runs/run/stored-requests.js'
+import { isObject } from '../../../engine/input/index.js'
+import type { Plan } from 'seedbed'
 
 /** A job: consecutive seeds to run, or a failure to shrink. */
 export type QueueJob = SeedBatch | ShrinkTask
@@ -43,12 +46,21 @@ export function getJobId(work: QueueJob): string {
     : `seeds-${work.from}`
 }
 
+/** Returns a job, or the result of one, with its plan converted for JSON or back. */
+export function mapPlan<T>(data: T, convert: (plan: Plan) => Plan): T {
+  if (!isObject(data) || !isObject(data.failure)) return data
+  return { ...data, failure: { ...data.failure, plan: convert(data.failure.plan as Plan) } }
+}
+
 /** Compresses the result of a job, because Redis holds all of them in memory. */
 export function compressResult(result: object | null): string {
-  const data = JSON.parse(JSON.stringify({ result }, replaceJsonValue)) as object
+  const data = JSON.parse(
+    JSON.stringify({ result: mapPlan(result, encodeRequests) }, replaceJsonValue),
+  ) as object
   return gzipSync(JSON.stringify(concealRecord(data))).toString('base64')
 }
 
 export function decompressResult<T>(text: string): T {
-  return revealRecord(JSON.parse(gunzipSync(Buffer.from(text, 'base64')).toString()) as { result: T }).result
+  const stored = JSON.parse(gunzipSync(Buffer.from(text, 'base64')).toString()) as { result: T }
+  return mapPlan(revealRecord(stored).result, decodeRequests)
 }

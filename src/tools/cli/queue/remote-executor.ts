@@ -6,10 +6,11 @@ import type { AnnotatedRunSummary, SeedsTask } from '../../campaign/runs.js'
 import type { LimitedShrinkResult, ShrinkCallbacks } from '../../campaign/shrink-within.js'
 import { printNote } from '../output/print.js'
 import { WorkerFileAudit } from './audit.js'
-import { listBatchesFrom, findBatch, getJobId, decompressResult, type QueueJob } from './jobs.js'
+import { listBatchesFrom, findBatch, getJobId, decompressResult, mapPlan, type QueueJob } from './jobs.js'
 import type { QueuedCampaign } from './order.js'
 import type { QueueStore } from './queue-store.js'
 import { concealRecord } from '../../../engine/input/secrets/references.js'
+import { encodeRequests } from '../../../runs/run/stored-requests.js'
 
 const POLL_MS = 200
 /** The number of jobs that are added with one request. */
@@ -47,7 +48,7 @@ export class RemoteExecutor implements Executor {
       // A failure is shrunk before further seeds run. A second attempt helps if only one worker has a problem.
       return {
         name: shrinks ? 'shrink' : 'seeds',
-        data: concealRecord(data),
+        data: concealRecord(mapPlan(data, encodeRequests)),
         opts: { jobId: getJobId(data), lifo: shrinks, attempts: 2 },
       }
     })

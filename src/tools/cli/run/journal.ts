@@ -12,6 +12,7 @@ import { upgradeJournal } from '../../../stored/journal.js'
 import { getCurrentName } from '../../../stored/strategy-names.js'
 import { concealRecord, revealRecord } from '../../../engine/input/secrets/references.js'
 import { refused } from '../../files/bad-input.js'
+import { decodeRequests, encodeRequests } from '../../../runs/run/stored-requests.js'
 
 const VERSION = 2
 const VERDICTS = ['pass', 'fail', 'undecided']
@@ -63,7 +64,9 @@ export class Journal {
     )
     const isCurrent = found.release === header.release
     const runs = parseRuns(lines, file)
-    const plans = isCurrent ? [] : runs.flatMap(({ seed, plan }) => (plan ? [[seed, plan] as const] : []))
+    const plans = isCurrent
+      ? []
+      : runs.flatMap(({ seed, plan }) => (plan ? [[seed, decodeRequests(plan)] as const] : []))
     const subject = {
       ...given.subject,
       strategy,
@@ -92,7 +95,8 @@ export class Journal {
   add(summary: RunSummary): void {
     const plan = this.plans.get(summary.seed)
     this.plans.delete(summary.seed)
-    const line = `${JSON.stringify(concealRecord({ ...toStorableSummary(summary), ...(plan && { plan }) }))}\n`
+    const run = concealRecord({ ...toStorableSummary(summary), ...(plan && { plan }) })
+    const line = `${JSON.stringify({ ...run, ...(run.plan && { plan: encodeRequests(run.plan) }) })}\n`
     this.size += line.length
     // A journal must not have gaps, so it ends at the first run that cannot be written.
     this.whole &&= tryWrite('--resume', this.path, () => writeFileSync(this.file, line))

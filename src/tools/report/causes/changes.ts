@@ -85,9 +85,11 @@ function diffArrays(from: readonly unknown[], to: readonly unknown[], path: stri
 
 /** Detects a sliding window: returns how many elements were dropped from the front while others were appended. Returns 0 unless at least half remain. */
 function findWindowShift(from: readonly unknown[], to: readonly unknown[]): number {
-  for (let left = 1; 2 * left <= from.length; left++)
-    if (to.length > from.length - left && from.every((part, i) => i < left || isSameData(part, to[i - left])))
-      return left
+  for (let left = Math.max(1, from.length - to.length + 1); 2 * left <= from.length; left++) {
+    let i = left
+    while (i < from.length && isSameData(from[i], to[i - left])) i++
+    if (i === from.length) return left
+  }
   return 0
 }
 

@@ -112,7 +112,11 @@ function listFaultGroups(fault: Fault): string[] {
 function listOperationGroups({ client, input }: PlannedOperation): string[] {
   const hasFields = typeof input === 'object' && input !== null && !ArrayBuffer.isView(input)
   const fields = hasFields ? Object.entries(input) : [['', input] as const]
-  return ['operations', `client ${client}`, ...fields.map(([name, value]) => `field ${name} ${formatRequest(value)}`)]
+  return [
+    'operations',
+    `client ${client}`,
+    ...fields.map(([name, value]) => `field ${name} ${formatRequest(value)}`),
+  ]
 }
 
 /** Tries random halves of the operations. If the failure depends on chance, smaller removals succeed hardly more often, and gain less. */
