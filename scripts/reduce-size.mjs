@@ -36,10 +36,18 @@ function reducedMap(text, shifts) {
  * The option of tsup for this comes too early: its conversion to CommonJS garbles code without spaces.
  *
  * @param {string} text
+ * @param {boolean} minifyIdentifiers - whether to shorten local names. Those of the library stay, because reports show them
  */
-const reducedCode = async (text) =>
-  (await transform(text, { minifyWhitespace: true, minifySyntax: true, target: 'node20', lineLimit: 160 }))
-    .code
+const reducedCode = async (text, minifyIdentifiers) =>
+  (
+    await transform(text, {
+      minifyWhitespace: true,
+      minifySyntax: true,
+      minifyIdentifiers,
+      target: 'node20',
+      lineLimit: 160,
+    })
+  ).code
 
 /**
  * Removes the comments of documentation, which the declarations have too, and those that name a file of `src/`, which the package lacks.
@@ -113,8 +121,11 @@ export async function reduceSize(folder) {
   for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
     if (!/\.c?js$/.test(name)) continue
     const file = `${folder}/${name}`
-    if (name.endsWith('.cjs') || /^cli[\\/]/.test(name))
-      minified.push(reducedCode(readFileSync(file, 'utf8')).then((code) => writeFileSync(file, code)))
+    const isCommand = /^cli[\\/]/.test(name)
+    if (name.endsWith('.cjs') || isCommand)
+      minified.push(
+        reducedCode(readFileSync(file, 'utf8'), isCommand).then((code) => writeFileSync(file, code)),
+      )
     else readable.push(file)
   }
   await Promise.all([...minified, reduceReadable(readable)])
