@@ -117,7 +117,7 @@ describe('seedbed check', () => {
     const args = ['check', fine, hard, '--model', 'cas-register', '--initial', '0', '--steps', '1']
     const { code, stdout } = await seedbed([...args, '--verify'], cwd)
     expect(stdout).toMatch(/^hard\.json · unknown$/m)
-    expect(stdout).toMatch(/undecided after \d+ steps?; --steps allows more/)
+    expect(stdout).toMatch(/no verdict within \d+ steps\. Allow more with --steps/)
     expect(code).toBe(3)
     expect((await seedbed([...args, stale], cwd)).code).toBe(1)
   })

@@ -61,11 +61,14 @@ export function* exploring<State, Action>(
   model: Model<State, Action>,
   options: ExploreOptions = {},
 ): Generator<ExplorationProgress, Exploration<State, Action>, void> {
-  const explorer = new Explorer(model, options)
+  let explorer: Explorer<State, Action> | undefined = new Explorer(model, options)
   const first = yield* exploreInBatches(model, explorer, options)
   if (first.violations.length > 0 || first.endedBy === 'interrupted') return first
+  const { hasMerged } = explorer
+  // Frees the memory for the second exploration.
+  explorer = undefined
   if (model.refine?.()) return yield* exploreInBatches(model, new Explorer(model, options), options)
-  if (!explorer.hasMerged) return first
+  if (!hasMerged) return first
   // The model's `key` gave different states the same key, so explore again and compare full contents. The key may omit fields on purpose,
   // and with them the state space may be infinite. So this pass is bounded, and its result is used only if it finds a violation.
   const states = Math.min(options.states ?? Infinity, Math.max(MAX_STATES_KEYED_BY_CONTENT, first.states))

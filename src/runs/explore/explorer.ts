@@ -1,4 +1,3 @@
-import Queue from 'mnemonist/queue.js'
 import { InputError, invalidValue, rejectUnknownFields, unknownWord } from '../../engine/input/index.js'
 import { validateProperties, getInitialStates, visitSuccessors } from './model-validation.js'
 import type {
@@ -17,63 +16,22 @@ import {
   IntegerStateKeyTable,
   StringStateKeyTable,
 } from './state-tables.js'
-import { reconstructPath } from './model-paths.js'
+import { NO_PARENT, reconstructPath, StateRecomputer } from './model-paths.js'
 import { ModelMistakeDetector } from './state-sample.js'
 import { type ActionIndexes, EMPTY_SLEEP_SET, SleepSets } from './sleep-sets.js'
 import { decideVerdict, type Gap, mergeGaps, validateUntested } from '../../engine/input/gap.js'
 import { UnknownFields } from './unknown-fields.js'
+import {
+  DEFAULT_MEMORY_MB,
+  isMemoryBudget,
+  MEGABYTE,
+  StateSizeEstimator,
+} from '../../checks/check/memory-budget.js'
+import { BreadthFirstFrontier, DepthFirstFrontier, type Frontier, type FrontierEntry } from './frontier.js'
 
-/** A state whose successors have not been explored yet. */
-interface FrontierEntry<State> {
-  readonly state: State
-  /** The state's index in the key table. */
-  readonly index: number
-  readonly depth: number
-}
-
-/** The states whose successors are still to be explored, in search order. */
-interface Frontier<State> {
-  readonly size: number
-  /** Adds the new successors of one state, in the order in which they were found. */
-  add(found: readonly FrontierEntry<State>[]): void
-  next(): FrontierEntry<State> | undefined
-}
-
-/** Explores the oldest state first, which is the nearest to an initial state. */
-class BreadthFirstFrontier<State> implements Frontier<State> {
-  private readonly queue = new Queue<FrontierEntry<State>>()
-
-  get size(): number {
-    return this.queue.size
-  }
-
-  add(found: readonly FrontierEntry<State>[]): void {
-    for (const one of found) this.queue.enqueue(one)
-  }
-
-  next(): FrontierEntry<State> | undefined {
-    return this.queue.dequeue()
-  }
-}
-
-/** Explores the newest state first. Among the successors of one state, the first comes first. */
-class DepthFirstFrontier<State> implements Frontier<State> {
-  private readonly stack: FrontierEntry<State>[] = []
-
-  get size(): number {
-    return this.stack.length
-  }
-
-  add(found: readonly FrontierEntry<State>[]): void {
-    for (let i = found.length - 1; i >= 0; i--) this.stack.push(found[i])
-  }
-
-  next(): FrontierEntry<State> | undefined {
-    return this.stack.pop()
-  }
-}
-
-const NO_PARENT = -1
+/** The share of the memory budget for the waiting states of a breadth-first search. */
+const FRONTIER_SHARE = 1 / 4
+const FRONTIER_ENTRY_BYTES = 80
 
 /** The state of one exploration: the known states, the waiting states, and the results. */
 export class Explorer<State, Action> {
@@ -88,6 +46,11 @@ export class Explorer<State, Action> {
   private readonly fields: UnknownFields | undefined
   private readonly mostDepth: number
   private readonly mostStates: number
+  private readonly mostBytes: number
+  private readonly sizes = new StateSizeEstimator()
+  private readonly recomputer: StateRecomputer<State, Action>
+  /** The memory that the model's own tables had from earlier explorations. */
+  private readonly modelBytesBefore: number
   private readonly always: Property<State>[]
   private readonly sometimes: Property<State>[]
   private readonly reached = new Set<string>()
@@ -96,28 +59,47 @@ export class Explorer<State, Action> {
   private deepest = 0
   private ended: EndedBy | undefined
   private outside = false
-  /** States that were not explored because they are at the depth limit. */
-  private readonly atBound = new Set<number>()
+  /** The number of states that were not explored because they are at the depth limit. With `depths`, `isAtBound` marks each with 1. */
+  private atBound = 0
+  private readonly isAtBound = new GrowableInt32Array()
   /** The state whose successors are being explored. */
   private parent = NO_PARENT
   private parentDepth = 0
   private found: FrontierEntry<State>[] = []
+  private foundBytes = 0
 
   constructor(
     private readonly model: Model<State, Action>,
     private readonly options: ExploreOptions,
   ) {
-    const { order = 'breadth', depth = Infinity, states = Infinity, symmetry, reduction } = options
+    const {
+      order = 'breadth',
+      depth = Infinity,
+      states = Infinity,
+      memory = DEFAULT_MEMORY_MB,
+      symmetry,
+      reduction,
+    } = options
     const properties = validateProperties(model.properties)
     validateOptions(model, options)
-    this.sample = model.refine === undefined ? new ModelMistakeDetector(model) : undefined
+    this.sample = model.refine === undefined ? new ModelMistakeDetector(model, memory * MEGABYTE) : undefined
     this.fields = model.listGaps === undefined ? new UnknownFields('state') : undefined
-    this.frontier = order === 'breadth' ? new BreadthFirstFrontier() : new DepthFirstFrontier()
+    this.mostBytes = memory * MEGABYTE
+    this.modelBytesBefore = model.memory?.countTables() ?? 0
+    this.frontier =
+      order === 'breadth'
+        ? new BreadthFirstFrontier(this.mostBytes * FRONTIER_SHARE, (index) =>
+            this.recomputer.recompute(index, this.keys!),
+          )
+        : new DepthFirstFrontier()
     this.mostDepth = depth
     this.mostStates = states
     this.depths = order === 'depth' && depth !== Infinity ? new GrowableInt32Array() : undefined
     this.sleep = reduction ? new SleepSets(model) : undefined
     this.canonical = symmetry ? (state) => model.canonical!(state) : undefined
+    this.recomputer = new StateRecomputer(model, this.parents, this.canonical, (state, key) =>
+      this.measure(state, key),
+    )
     this.always = properties.filter(({ kind }) => kind === 'always')
     this.sometimes = properties.filter(({ kind }) => kind === 'sometimes')
   }
@@ -159,7 +141,7 @@ export class Explorer<State, Action> {
   }
 
   result(): Exploration<State, Action> {
-    const endedBy = this.ended ?? (this.atBound.size > 0 ? 'depth' : this.outside ? 'within' : 'exhausted')
+    const endedBy = this.ended ?? (this.atBound > 0 ? 'depth' : this.outside ? 'within' : 'exhausted')
     const complete = endedBy === 'exhausted'
     const named = (held: boolean): string[] =>
       this.sometimes.map(({ name }) => name).filter((name) => this.reached.has(name) === held)
@@ -167,8 +149,6 @@ export class Explorer<State, Action> {
     const failed = this.violations.length > 0
     const gaps = complete && !failed ? this.listGaps(unreached) : []
     const states = this.keys?.size ?? 0
-    const bytes =
-      (this.keys?.bytes ?? 0) + this.parents.bytes + (this.depths?.bytes ?? 0) + (this.sleep?.bytes ?? 0)
     return {
       model: this.model.name,
       verdict: decideVerdict(failed, !complete || gaps.length > 0),
@@ -181,8 +161,23 @@ export class Explorer<State, Action> {
       reached: named(true),
       unreached,
       gaps,
-      bytesPerState: states === 0 ? 0 : Math.round(bytes / states),
+      bytesPerState: states === 0 ? 0 : Math.round(this.tableBytes / states),
     }
+  }
+
+  private get tableBytes(): number {
+    const { keys, parents, depths, isAtBound, sleep } = this
+    return (keys?.bytes ?? 0) + parents.bytes + (depths?.bytes ?? 0) + isAtBound.bytes + (sleep?.bytes ?? 0)
+  }
+
+  private get isMemoryFull(): boolean {
+    const ofModel = (this.model.memory?.countTables() ?? 0) - this.modelBytesBefore
+    const ofStates = this.frontier.bytes + this.foundBytes + this.recomputer.bytes + (this.sample?.bytes ?? 0)
+    return this.tableBytes + ofModel + ofStates > this.mostBytes
+  }
+
+  private measure(state: State, key: StateKey): number {
+    return FRONTIER_ENTRY_BYTES + (this.model.memory?.countState(state) ?? this.sizes.estimate(state, key))
   }
 
   private listGaps(unreached: readonly string[]): Gap[] {
@@ -218,45 +213,58 @@ export class Explorer<State, Action> {
       // The limit of states is reached. Another new state makes the exploration incomplete.
       const held = keys.find(key)
       if (held < 0) this.ended = 'states'
-      else this.revisit(held, state, passed)
+      else this.revisit(held, state, key, passed)
       return
     }
     const index = keys.add(key)
-    if (index < 0) return this.revisit(~index, state, passed)
+    if (index < 0) return this.revisit(~index, state, key, passed)
     this.sample?.found(state, index)
     const depth = this.parentDepth + 1
     this.parents.set(index, this.parent)
     this.depths?.set(index, depth)
+    if (this.depths !== undefined) this.isAtBound.set(index, 0)
     this.sleep?.begin(index, passed)
     if (depth > this.deepest) this.deepest = depth
-    if (this.properties(state, index)) this.wait(state, index, depth)
+    if (!this.properties(state, index)) return
+    this.wait(state, key, index, depth)
+    if (this.isMemoryFull) this.ended = 'memory'
   }
 
   /** Handles a state that was found before. It may have to be explored again. */
-  private revisit(index: number, state: State, passed: ActionIndexes): void {
+  private revisit(index: number, state: State, key: StateKey, passed: ActionIndexes): void {
     this.sample?.foundAgain(state, index)
     const depth = this.parentDepth + 1
     if (this.depths !== undefined && depth < this.depths.get(index)) {
       this.depths.set(index, depth)
       this.parents.set(index, this.parent)
-      this.wait(state, index, depth)
+      this.wait(state, key, index, depth)
     }
-    if (this.sleep?.revisit(index, passed)) this.found.push({ state, index, depth })
+    if (this.sleep?.revisit(index, passed)) this.enqueue(state, key, index, depth)
   }
 
-  private wait(state: State, index: number, depth: number): void {
+  private wait(state: State, key: StateKey, index: number, depth: number): void {
     if (this.model.within?.(state) === false) this.outside = true
-    else if (depth >= this.mostDepth) this.atBound.add(index)
     else {
-      this.found.push({ state, index, depth })
-      if (this.depths !== undefined) this.atBound.delete(index)
+      const mark = depth >= this.mostDepth ? 1 : 0
+      if (mark === 0) this.enqueue(state, key, index, depth)
+      this.atBound += mark
+      if (this.depths === undefined) return
+      this.atBound -= this.isAtBound.get(index)
+      this.isAtBound.set(index, mark)
     }
+  }
+
+  private enqueue(state: State, key: StateKey, index: number, depth: number): void {
+    const bytes = this.measure(state, key)
+    this.found.push({ state, index, depth, bytes, droppedBefore: 0 })
+    this.foundBytes += bytes
   }
 
   private flush(): void {
     if (this.found.length === 0) return
     this.frontier.add(this.found)
     this.found = []
+    this.foundBytes = 0
   }
 
   /** Checks the properties of a new state. Returns whether the exploration continues. */
@@ -298,6 +306,7 @@ const EXPLORE_OPTION_KEYS: Record<keyof ExploreOptions | 'onProgress', true> = {
   order: true,
   depth: true,
   states: true,
+  memory: true,
   symmetry: true,
   reduction: true,
   stopAt: true,
@@ -310,12 +319,14 @@ const STOP_MODES = ['first', 'never']
 function validateOptions<State, Action>(model: Model<State, Action>, options: ExploreOptions): void {
   rejectUnknownFields('explore', options, EXPLORE_OPTION_KEYS)
   validateUntested('model.untested', model.untested)
-  const { order = 'breadth', depth, states, symmetry, reduction, stopAt = 'first' } = options
+  const { order = 'breadth', depth, states, memory, symmetry, reduction, stopAt = 'first' } = options
   if (!SEARCH_ORDERS.includes(order)) throw unknownWord('order', order, SEARCH_ORDERS, 'an order')
   if (typeof stopAt !== 'object' && !STOP_MODES.includes(stopAt))
     throw unknownWord('stopAt', stopAt, [...STOP_MODES, '{ property }'])
   for (const [name, bound] of Object.entries({ depth, states }))
     if (bound !== undefined && !(bound >= 1)) throw invalidValue(name, 'a positive integer', bound)
+  if (memory !== undefined && !isMemoryBudget(memory))
+    throw invalidValue('memory', 'a positive number of MB', memory)
   if (symmetry && model.canonical === undefined)
     throw new InputError(
       'symmetry',

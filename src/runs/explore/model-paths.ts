@@ -1,4 +1,5 @@
 import type { Counterexample, Model, StateKey, Step } from './model.js'
+import { type GrowableInt32Array, type StateKeyTable } from './state-tables.js'
 
 /** Returns the string or number that identifies an action: the model's `actionKey`, or else the action itself or its JSON. */
 export function getActionKey<State, Action>(model: Model<State, Action>, action: Action): StateKey {
@@ -31,11 +32,73 @@ export function reconstructPath<State, Action>(
     state = found?.state
     if (found !== undefined) path.push(found)
   }
-  if (initial === undefined || state === undefined)
-    throw new TypeError(
-      `the model "${model.name}" is not deterministic: successors and canonical must return the same result each time for the same state`,
-    )
+  if (initial === undefined || state === undefined) throw createNondeterminismError(model)
   return { initial, path }
+}
+
+const createNondeterminismError = ({ name }: { readonly name: string }): Error =>
+  new TypeError(
+    `the model "${name}" is not deterministic: successors and canonical must return the same result each time for the same state`,
+  )
+
+/** The parent of an initial state. */
+export const NO_PARENT = -1
+
+/**
+ * Computes states of an exploration again, from the keys on their paths. It keeps the last path, because the next state of a
+ * breadth-first search usually shares most of it.
+ */
+export class StateRecomputer<State, Action> {
+  bytes = 0
+  /** The states of the last path, with ascending indexes. */
+  private readonly path: { readonly index: number; readonly state: State; readonly bytes: number }[] = []
+  /** The successors of the state `parent` that are in the table, by their indexes. */
+  private readonly children = new Map<number, { readonly state: State; readonly key: StateKey }>()
+  private parent: number | undefined
+
+  constructor(
+    private readonly model: Model<State, Action>,
+    private readonly parents: GrowableInt32Array,
+    private readonly canonical: ((state: State) => State) | undefined,
+    private readonly measure: (state: State, key: StateKey) => number,
+  ) {}
+
+  recompute(index: number, keys: StateKeyTable): State {
+    const { path } = this
+    const missing: number[] = []
+    for (let at = index; ; at = this.parents.get(at)) {
+      while (path.length > 0 && path[path.length - 1].index > at) this.bytes -= path.pop()!.bytes
+      if (at === (path.at(-1)?.index ?? NO_PARENT)) break
+      missing.push(at)
+    }
+    for (const at of missing.reverse()) {
+      const child = this.listChildren(keys).get(at)
+      if (child === undefined) throw createNondeterminismError(this.model)
+      const bytes = this.measure(child.state, child.key)
+      path.push({ index: at, state: child.state, bytes })
+      this.bytes += bytes
+    }
+    return path[path.length - 1].state
+  }
+
+  /** Returns the successors of the last state of the path. Of several with one key it has the first, as the exploration had. */
+  private listChildren(keys: StateKeyTable): StateRecomputer<State, Action>['children'] {
+    const { model, children } = this
+    const last = this.path.at(-1)
+    const parent = last?.index ?? NO_PARENT
+    if (parent === this.parent) return children
+    this.parent = parent
+    children.clear()
+    const add = (generated: State): void => {
+      const state = this.canonical ? this.canonical(generated) : generated
+      const key = model.key(state)
+      const index = keys.find(key)
+      if (!children.has(index)) children.set(index, { state, key })
+    }
+    if (last) model.successors(last.state, (_, next) => add(next))
+    else for (const state of model.initial()) add(state)
+    return children
+  }
 }
 
 /** Returns the model with other initial states. */
@@ -47,6 +110,7 @@ export function replaceInitialStates<State, Action>(
     name: model.name,
     properties: model.properties,
     initial: () => initial,
+    ...(model.memory && { memory: model.memory }),
     successors: (state, visit) => model.successors(state, visit),
     key: (state) => model.key(state),
     within: (state) => model.within?.(state) !== false,

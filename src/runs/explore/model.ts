@@ -52,6 +52,8 @@ export interface Model<State, Action = unknown> {
   readonly untested?: readonly string[]
   /** Returns what the exploration so far has not tested. Default: the fields that the properties read, but no state has. @internal */
   listGaps?(): readonly Gap[]
+  /** Counts the bytes of a model whose states share parts from its own tables. Default: the states are measured. @internal */
+  readonly memory?: { countTables(): number; countState(state: State): number }
   /** Describes an action on one line. */
   describeAction(action: Action): string
   /** Describes a state on a few short lines. */
@@ -73,11 +75,11 @@ export interface Counterexample<State = unknown, Action = unknown> {
 }
 
 /**
- * The reason why an exploration ended: no state was left (`exhausted`), it reached a limit of depth or states, the model's own `within`
+ * The reason why an exploration ended: no state was left (`exhausted`), it reached a limit of depth, states or memory, the model's own `within`
  * limited it, it found a violation, or the signal interrupted it.
  * @public
  */
-export type EndedBy = 'exhausted' | 'depth' | 'states' | 'within' | 'violation' | 'interrupted'
+export type EndedBy = 'exhausted' | 'depth' | 'states' | 'memory' | 'within' | 'violation' | 'interrupted'
 
 /** The order and the limits of an exploration. @public */
 export interface ExploreOptions {
@@ -93,6 +95,8 @@ export interface ExploreOptions {
   readonly depth?: number
   /** The largest number of distinct states. Default: no limit. */
   readonly states?: number
+  /** The memory for stored states, in MB. It is counted from their sizes, so the result is the same on every machine. Default: 256. */
+  readonly memory?: number
   /** Whether to use symmetry reduction: states with the same `model.canonical` form are explored only once. Default: false. */
   readonly symmetry?: boolean
   /**
@@ -143,6 +147,6 @@ export interface Exploration<State = unknown, Action = unknown> {
   readonly unreached: readonly string[]
   /** The gaps of a complete exploration without a violation, such as a timer without a budget or an unreached state. */
   readonly gaps: readonly Gap[]
-  /** The memory for each state, in bytes: its key, its parent, and reserved space. The size of strings is estimated. */
+  /** The memory for each state, in bytes: its key, its parent, and its share of the hash table. */
   readonly bytesPerState: number
 }

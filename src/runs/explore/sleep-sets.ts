@@ -2,6 +2,7 @@ import { interpretAsBoolean } from '../../checks/check/return-values.js'
 import { readModelResult } from './model-validation.js'
 import { getActionKey } from './model-paths.js'
 import type { Model, StateKey } from './model.js'
+import { GrowableInt32Array } from './state-tables.js'
 
 /** A set of actions, as indexes into `SleepSets.actions`. */
 export type ActionIndexes = readonly number[]
@@ -10,7 +11,7 @@ export type ActionIndexes = readonly number[]
 export const EMPTY_SLEEP_SET: ActionIndexes = []
 
 /** The estimated memory of a Map entry with its array, and of each number in the array, in bytes. */
-const BYTES_PER_SET = 64
+const BYTES_PER_SET = 96
 const BYTES_PER_ACTION = 8
 
 /**
@@ -27,7 +28,8 @@ export class SleepSets<State, Action> {
   private readonly asleep = new Map<number, ActionIndexes>()
   /** For each state that must be expanded again, the actions that were skipped earlier but have since left its sleep set. */
   private readonly again = new Map<number, Set<number>>()
-  private readonly expanded = new Set<number>()
+  /** 1 for each state that has been expanded. */
+  private readonly expanded = new GrowableInt32Array()
   /** The sleep set of the current state, followed by the actions taken from it in this expansion. */
   private sleeping: number[] = []
   private slept = 0
@@ -45,7 +47,7 @@ export class SleepSets<State, Action> {
     this.slept = this.sleeping.length
     this.todo = this.again.get(index)
     this.again.delete(index)
-    this.expanded.add(index)
+    this.expanded.set(index, 1)
     this.round++
   }
 
@@ -86,7 +88,7 @@ export class SleepSets<State, Action> {
       index,
       before.filter((action) => passed.includes(action)),
     )
-    if (!this.expanded.has(index)) return false
+    if (this.expanded.get(index) !== 1) return false
     const pending = this.again.get(index)
     if (pending === undefined) this.again.set(index, new Set(woken))
     else for (const action of woken) pending.add(action)
@@ -107,15 +109,16 @@ export class SleepSets<State, Action> {
   /** The estimated memory of the sets, in bytes. */
   get bytes(): number {
     return (
-      this.asleep.size * BYTES_PER_SET +
+      (this.asleep.size + 2 * this.actions.length + 2 * this.again.size) * BYTES_PER_SET +
       this.kept * BYTES_PER_ACTION +
-      (this.expanded.size * BYTES_PER_SET) / 2
+      this.expanded.bytes
     )
   }
 
   private keep(index: number, actions: ActionIndexes): void {
     this.kept += actions.length - (this.asleep.get(index)?.length ?? 0)
-    if (actions.length > 0) this.asleep.set(index, actions)
+    // The copy has no spare capacity.
+    if (actions.length > 0) this.asleep.set(index, actions.slice())
     else this.asleep.delete(index)
   }
 }

@@ -77,25 +77,78 @@ export class IntegerStateKeyTable implements StateKeyTable<number> {
   }
 }
 
-/** A Map can hold at most 2^24 entries. After this number of entries, the table starts another Map. */
-const MAX_ENTRIES_PER_MAP = 1 << 23
-/** The estimated memory per key without its characters, in bytes: the string header, the Map entry and the array slot. */
-const STRING_OVERHEAD_BYTES = 16 + 40 + 8
+const FIRST_CHUNK_BYTES = 1 << 10
+const MAX_CHUNK_BYTES = 1 << 22
 
-/** Matches characters beyond Latin-1. A string that contains one uses two bytes for each character. */
-const TWO_BYTE_CHARACTER = /[\u0100-\uffff]/
+/** The numbers of a stored key: its hash, its chunk, and its start and end in that chunk. */
+const CHUNK = 1
+const START = 2
+const END = 3
+const RECORD_WIDTH = 4
 
-/** Stores string keys. */
+/** A character from this code on is stored as this byte, followed by two more. */
+const WIDE_CHARACTER = 0xff
+
+/** Stores string keys as bytes, outside the heap. They need about 30 bytes more than their length, and cost the garbage collector nothing. */
 export class StringStateKeyTable implements StateKeyTable<string> {
-  private readonly maps = [new Map<string, number>()]
-  private readonly keys: string[] = []
+  size = 0
+  private readonly chunks = [new Uint8Array(FIRST_CHUNK_BYTES)]
+  /** The free space of the last chunk begins at `start`. The key that was looked up last is there, up to `end`. */
+  private start = 0
+  private end = 0
+  private hash = 0
   private textBytes = 0
-
-  get size(): number {
-    return this.keys.length
-  }
+  private readonly records = new GrowableInt32Array()
+  /** The hash table's slots, as in `IntegerStateKeyTable`. */
+  private slots = new Int32Array(1 << 7)
 
   add(key: string): number {
+    const slot = this.slotOf(key)
+    if (this.slots[slot] !== EMPTY_SLOT) return -this.slots[slot]
+    const { records } = this
+    const at = this.size * RECORD_WIDTH
+    records.set(at, this.hash)
+    records.set(at + CHUNK, this.chunks.length - 1)
+    records.set(at + START, this.start)
+    records.set(at + END, this.end)
+    this.textBytes += this.end - this.start
+    this.start = this.end
+    this.slots[slot] = ++this.size
+    if (2 * this.size > this.slots.length) this.grow()
+    return this.size - 1
+  }
+
+  find(key: string): number {
+    return this.slots[this.slotOf(key)] - 1
+  }
+
+  at(index: number): string {
+    const record = index * RECORD_WIDTH
+    const chunk = this.chunks[this.records.get(record + CHUNK)]
+    let key = ''
+    for (let at = this.records.get(record + START); at < this.records.get(record + END); at++)
+      key += String.fromCharCode(chunk[at] === WIDE_CHARACTER ? (chunk[++at] << 8) | chunk[++at] : chunk[at])
+    return key
+  }
+
+  get bytes(): number {
+    return this.textBytes + this.records.bytes + this.slots.byteLength
+  }
+
+  /** Returns the slot that contains a key, or the free slot for it. */
+  private slotOf(key: string): number {
+    this.encode(key)
+    const { slots, hash } = this
+    const mask = slots.length - 1
+    for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
+      if (slots[slot] === EMPTY_SLOT) return slot
+      const record = (slots[slot] - 1) * RECORD_WIDTH
+      if (this.records.get(record) === hash && this.isEncoded(record)) return slot
+    }
+  }
+
+  /** Writes a key to the free space, and computes its hash. */
+  private encode(key: string): void {
     if (typeof key !== 'string')
       throw new TypeError(
         invalidValue(
@@ -105,35 +158,56 @@ export class StringStateKeyTable implements StateKeyTable<string> {
           'Return only strings or only integers from key(state).',
         ).message,
       )
-    const held = this.find(key)
-    if (held >= 0) return ~held
-    let last = this.maps[this.maps.length - 1]
-    if (last.size === MAX_ENTRIES_PER_MAP) this.maps.push((last = new Map<string, number>()))
-    last.set(key, this.keys.length)
-    this.textBytes += TWO_BYTE_CHARACTER.test(key) ? 2 * key.length : key.length
-    return this.keys.push(key) - 1
-  }
-
-  find(key: string): number {
-    for (const map of this.maps) {
-      const held = map.get(key)
-      if (held !== undefined) return held
+    let chunk = this.chunks[this.chunks.length - 1]
+    const most = 3 * key.length
+    if (this.start + most > chunk.length) {
+      this.chunks.push(
+        (chunk = new Uint8Array(Math.max(4 * most, Math.min(2 * chunk.length, MAX_CHUNK_BYTES)))),
+      )
+      this.start = 0
     }
-    return -1
+    let at = this.start
+    let hash = 0x811c9dc5 | 0
+    for (let i = 0; i < key.length; i++) {
+      const code = key.charCodeAt(i)
+      if (code >= WIDE_CHARACTER) {
+        chunk[at++] = WIDE_CHARACTER
+        chunk[at++] = code >>> 8
+      }
+      chunk[at++] = code
+      hash = Math.imul(hash ^ (hash >>> 15) ^ code, 0x9e3779b1)
+    }
+    this.end = at
+    hash = Math.imul(hash ^ (hash >>> 16), 0xc2b2ae35)
+    this.hash = hash ^ (hash >>> 15)
   }
 
-  at(index: number): string {
-    return this.keys[index]
+  /** Returns whether a stored key is the one in the free space. */
+  private isEncoded(record: number): boolean {
+    const { records, chunks, start, end } = this
+    const from = records.get(record + START)
+    if (records.get(record + END) - from !== end - start) return false
+    const stored = chunks[records.get(record + CHUNK)]
+    const last = chunks[chunks.length - 1]
+    for (let i = 0; i < end - start; i++) if (stored[from + i] !== last[start + i]) return false
+    return true
   }
 
-  get bytes(): number {
-    return this.textBytes + this.keys.length * STRING_OVERHEAD_BYTES
+  private grow(): void {
+    const slots = (this.slots = new Int32Array(this.slots.length * 2))
+    const mask = slots.length - 1
+    for (let index = 0; index < this.size; index++) {
+      let slot = this.records.get(index * RECORD_WIDTH) & mask
+      while (slots[slot] !== EMPTY_SLOT) slot = (slot + 1) & mask
+      slots[slot] = index + 1
+    }
   }
 }
 
 /** A growing list of integers with four bytes for each. */
 export class GrowableInt32Array {
   private values = new Int32Array(1 << 6)
+  private length = 0
 
   get(index: number): number {
     return this.values[index]
@@ -146,9 +220,11 @@ export class GrowableInt32Array {
       this.values = larger
     }
     this.values[index] = value
+    if (index >= this.length) this.length = index + 1
   }
 
+  /** Spare capacity does not count, because it uses no memory until it is written. */
   get bytes(): number {
-    return this.values.byteLength
+    return this.length * Int32Array.BYTES_PER_ELEMENT
   }
 }

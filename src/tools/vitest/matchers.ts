@@ -6,6 +6,7 @@ import { isObject, unknownWord } from '../../engine/input/index.js'
 import { getField, requiredRule } from '../../runs/run/option-rules.js'
 import { escapeForRunner } from '../test/safe-error.js'
 import { findSendTimes } from '../campaign/plan-lines.js'
+import { describeSearchLimit } from '../../checks/check/linearizability/search-limit.js'
 
 /** The matchers that `seedbed/vitest` adds to `expect`. @public */
 export interface SimMatchers<R = unknown> {
@@ -54,9 +55,14 @@ export const matchers = {
   toBeLinearizable(found: RunResult | readonly Operation[], model: Model<any, any, any>): MatcherResult {
     parseOption(historyRule, found, 'toBeLinearizable')
     const history = 'history' in found ? found.history : found
-    const { verdict, counterexample, steps, partition } = checkLinearizability(history as never, model)
+    const { verdict, counterexample, undecided, limit, partition } = checkLinearizability(
+      history as never,
+      model,
+    )
     if (verdict === 'unknown')
-      throw new Error(`linearizability is undecided: the search reached its limit of ${steps} steps`)
+      throw new Error(
+        `linearizability is undecided: ${limit ? describeSearchLimit(limit, (option) => `checkLinearizability(history, model, { ${option} })`) : undecided}`,
+      )
     const where = partition === undefined ? '' : ` of key ${JSON.stringify(partition)}`
     return createResult(verdict === 'ok', () =>
       counterexample === undefined

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { explore, exploring, type ExploreOptions, type Model } from 'seedbed/explore'
+import { explore, exploring, type ExploreOptions, type Model, worldModel } from 'seedbed/explore'
 import { follow, naive, nearest } from './naive.js'
 import { randomGraph, randomRules } from './random-models.js'
 
@@ -208,5 +208,75 @@ describe('partial-order reduction', () => {
       independent: () => false,
     }
     expect(() => explore(model, { reduction: true, states: 9 })).toThrow(/takes the action up twice/)
+  })
+})
+
+describe('the memory budget of explore()', () => {
+  /** A tree of words. Each state has `padding` numbers that its key omits. */
+  const createWords = (
+    padding: number,
+    longest = Infinity,
+  ): Model<{ word: string; data: number[] }, string> => ({
+    name: 'words',
+    properties: [
+      { name: 'not-found', kind: 'always', holds: ({ word }) => word !== '\u00ffa\u20ac\u20ac\u20ac\u20ac' },
+    ],
+    initial: () => [{ word: '', data: [] }],
+    successors({ word }, visit) {
+      if (word.length >= longest) return
+      for (const letter of 'a\u00ff\u20ac')
+        visit(letter, { word: word + letter, data: new Array<number>(padding).fill(0) })
+    },
+    key: ({ word }) => word,
+    describeAction: String,
+    describeState: ({ word }) => [word],
+  })
+
+  it.each(orders)('ends an endless model as undecided, %s-first', (order) => {
+    const result = explore({ ...createWords(10), properties: [] }, { order, memory: 0.1 })
+    expect(result).toMatchObject({ verdict: 'undecided', endedBy: 'memory', complete: false })
+    expect(result.states).toBeGreaterThan(50)
+  })
+
+  it('computes waiting states again if they do not fit, with the same result', () => {
+    const model = createWords(100, 6)
+    const result = explore(model, { memory: 0.12, stopAt: 'never' })
+    expect(result).toMatchObject({ states: 1093, endedBy: 'exhausted' })
+    expect(result).toEqual(explore(model, { stopAt: 'never' }))
+  })
+
+  it('finds the same states of random models if few waiting states fit', () => {
+    let compared = 0
+    for (const seed of seeds.slice(0, 20))
+      for (const reduction of [false, true]) {
+        const options = { reduction, stopAt: 'never' } as const
+        const result = explore(randomRules(seed), { ...options, memory: 0.02 })
+        if (result.endedBy === 'memory') continue
+        compared++
+        expect(result).toEqual(explore(randomRules(seed), options))
+      }
+    expect(compared).toBeGreaterThan(20)
+  })
+
+  it('counts the states of processes', () => {
+    class Growing {
+      log: string[] = []
+      constructor(private readonly env: { send(to: string, message: unknown): void }) {}
+      start(): void {
+        this.env.send('n1', 'again')
+      }
+      receive(): void {
+        this.log.push('x'.repeat(100))
+        this.start()
+      }
+    }
+    const model = worldModel({ name: 'growing', servers: { count: 1, process: Growing }, properties: [] })
+    const { endedBy, states } = explore(model, { memory: 0.2 })
+    expect(endedBy).toBe('memory')
+    expect(states).toBeLessThan(50)
+  })
+
+  it('rejects a budget that is no positive number', () => {
+    expect(() => explore(counting, { memory: 0 })).toThrow(/memory must be a positive number of MB/)
   })
 })

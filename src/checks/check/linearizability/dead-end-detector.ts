@@ -1,7 +1,7 @@
 import type { Lookahead } from '../model.js'
 import { ObservationIndex, type Reach } from './observation-index.js'
 import type { SearchProblem } from './search-problem.js'
-import { ILLEGAL_TRANSITION, type TransitionCache } from './register-states.js'
+import { ILLEGAL_TRANSITION, type TransitionCache } from './transition-cache.js'
 
 /**
  * Prunes the linearizability search, for models with a `Lookahead`. An *observation* is an operation that depends on the state, such as
@@ -141,6 +141,12 @@ export class DeadEndDetector {
       }
     }
     return false
+  }
+
+  /** Called when the transition cache has forgotten states. */
+  forget(isKept: (state: number) => boolean): void {
+    for (let state = 0; state < this.reaches.length; state++)
+      if (!isKept(state)) this.reaches[state] = undefined
   }
 
   private reachOf(state: number): Reach {

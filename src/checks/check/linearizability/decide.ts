@@ -9,28 +9,33 @@ import { searchLinearization } from './search.js'
 import { decideByZones } from './zones.js'
 import { decideGrowingLog } from './growing-log.js'
 import { decideGrowingSet } from './growing-set.js'
+import { DEFAULT_MEMORY_MB, MEGABYTE } from '../memory-budget.js'
 
 type AlgorithmDecision = Decision & { readonly algorithm: Algorithm }
 
 /**
  * Checks one independent part of a history (such as one key) for linearizability, with the cheapest algorithm that applies. `budget`
- * limits the search steps: each operation appended to a candidate order counts, even if the search backtracks over it.
+ * limits the search steps: each operation appended to a candidate order counts, even if the search backtracks over it. `memory` is in bytes.
  */
 export function decidePartition(
   operations: readonly Operation[],
   model: Model,
   budget: number,
+  memory = DEFAULT_MEMORY_MB * MEGABYTE,
 ): AlgorithmDecision {
   const isProven = model.proven !== undefined && model.proven === model.step
-  const decided = decideWithModelHints(operations, model, budget, isProven)
+  const decided = decideWithModelHints(operations, model, budget, memory, isProven)
   if (decided.reason !== undefined) {
     const releasedReason = (): string | undefined =>
-      inReleasedWording(() => decideWithModelHints(operations, model, budget, isProven).reason)
+      inReleasedWording(() => decideWithModelHints(operations, model, budget, memory, isProven).reason)
     return { ...decided, releasedReason }
   }
   if (isProven || decided.verdict !== 'ok' || isLegalOrder(decided.order(), operations, model)) return decided
   const stepAlone = Object.create(model, { lookahead: { value: undefined } }) as Model
-  return { algorithm: 'search', ...searchLinearization(buildSearchProblem(operations, stepAlone), budget) }
+  return {
+    algorithm: 'search',
+    ...searchLinearization(buildSearchProblem(operations, stepAlone), budget, memory),
+  }
 }
 
 /** Tries the fast algorithms for registers, queues and grow-only types if the model declares itself as one, then the general search. */
@@ -38,6 +43,7 @@ function decideWithModelHints(
   operations: readonly Operation[],
   model: Model,
   budget: number,
+  memory: number,
   isProven: boolean,
 ): AlgorithmDecision {
   const zones = decideByZones(operations, model)
@@ -53,6 +59,7 @@ function decideWithModelHints(
     ...searchLinearization(
       buildSearchProblem(operations, adaptToNullElements(linked ?? model, operations), register),
       budget,
+      memory,
     ),
   }
 }
@@ -61,7 +68,11 @@ function decideWithModelHints(
  * Returns whether the model accepts the operations in the given order. Operations with unknown outcome that the order omits are also
  * passed to `model.step`, so that the model can throw if it does not support one of them.
  */
-function isLegalOrder(order: readonly Operation[], operations: readonly Operation[], model: Model): boolean {
+export function isLegalOrder(
+  order: readonly Operation[],
+  operations: readonly Operation[],
+  model: Model,
+): boolean {
   let state: unknown = model.init()
   for (const { input, output, outcome } of order as readonly Operation<unknown, unknown>[]) {
     state = callModelStep(model, state, input, outcome === 'ok' ? output : undefined)

@@ -27,7 +27,11 @@ export type VerdictWithConflict = Pick<Decision, 'verdict' | 'conflict'>
 export class WorkBudget {
   spent = 0
 
-  constructor(readonly limit: number) {}
+  /** @param memory - the bytes for each search */
+  constructor(
+    readonly limit: number,
+    readonly memory?: number,
+  ) {}
 
   get isOver(): boolean {
     return this.spent >= this.limit
@@ -104,7 +108,7 @@ export class HistoryShrinker {
   }
 
   private decide(operations: readonly Operation[], budget: number): Decision {
-    const decision = decidePartition(operations, this.model, budget)
+    const decision = decidePartition(operations, this.model, budget, this.work.memory)
     this.work.spent += operations.length + decision.steps
     return decision
   }
@@ -122,7 +126,12 @@ export class HistoryShrinker {
 
   /** Checks a sub-history with the step budget of one attempt, even if the total work budget is used up. */
   attemptAnyway(operations: readonly Operation[]): Decision {
-    return decidePartition(operations, this.model, this.budgetFor(operations, this.perAttempt))
+    return decidePartition(
+      operations,
+      this.model,
+      this.budgetFor(operations, this.perAttempt),
+      this.work.memory,
+    )
   }
 
   /** Removes groups of operations, first half of them, then a quarter, and so on, as long as the rest is a violation. */

@@ -198,6 +198,9 @@ function countLeadingMatches<T>(items: readonly T[], isSuch: (item: T) => boolea
   return low
 }
 
+/** Limits the depth of the recursion, so that it fits the call stack. */
+const MAX_ASSIGNED_REMOVALS = 2_000
+
 /**
  * Checks linearizability of a stack or priority queue with unanswered removals, by backtracking over which element each one took.
  * It first assumes that they took nothing. If that gives a violation, the only remedy is that one of them took an element involved in
@@ -214,27 +217,36 @@ export function searchPendingRemovals(
   if (unanswered.length === 0) return decide(gathered, budget)
   const end = getTimeAfterHistory(gathered)
   let steps = 0
-  const attempt = (
-    placed: readonly ElementLifetime[],
-    removals: readonly Operation[],
-  ): Decision | undefined => {
-    const decision = decide({ passages: placed, empty, unanswered: [] }, budget)
+  // All levels of the recursion share these two, so that its memory does not grow with the square of the history.
+  const placed = [...passages]
+  const used = new Set<Operation>()
+  const findSuspects = (): Decision | Int32Array => {
+    const decision = decide({ passages: [...placed], empty, unanswered: [] }, budget)
     steps += decision.steps + 1 + (placed.length >>> 4)
     if (decision.verdict !== 'violation') return decision
     const conflict = new Set(decision.conflict)
-    for (const [i, passage] of placed.entries()) {
-      if (passage.take || !conflict.has(passage.put)) continue
-      for (const take of removals) {
-        if (steps > budget) return undefined
-        const others = removals.filter((other) => other !== take)
-        const found = attempt(placed.with(i, assignRemoval(take, passage, end)), others)
-        if (found?.verdict !== 'violation') return found
-      }
-    }
-    return decision
+    return Int32Array.from(placed.keys()).filter((i) => !placed[i].take && conflict.has(placed[i].put))
   }
-  const decision = attempt(passages, unanswered)
-  if (decision?.verdict !== 'violation') return decision && { ...decision, steps }
+  const attempt = (): Decision | 'violation' | undefined => {
+    const suspects = findSuspects()
+    if ('verdict' in suspects) return suspects
+    for (const i of suspects) {
+      const passage = placed[i]
+      for (const take of unanswered) {
+        if (used.has(take)) continue
+        if (steps > budget || used.size === MAX_ASSIGNED_REMOVALS) return undefined
+        placed[i] = assignRemoval(take, passage, end)
+        used.add(take)
+        const found = attempt()
+        if (found !== 'violation') return found
+        used.delete(take)
+      }
+      placed[i] = passage
+    }
+    return 'violation'
+  }
+  const decision = attempt()
+  if (decision !== 'violation') return decision && { ...decision, steps }
   // Each removal may have failed for a different reason, so the violation contains all operations.
   return { ...createViolation([...listOperations(passages), ...empty, ...unanswered]), steps }
 }

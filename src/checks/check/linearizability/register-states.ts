@@ -1,12 +1,10 @@
 import {
   RegisterEffect,
-  type OperationEquivalenceClass,
   type SearchProblem,
   type RegisterClassifier,
   UNOBSERVED_VALUE,
 } from './search-problem.js'
-import { callModelStep, type Lookahead, type Model } from '../model.js'
-import { toCacheKey } from '../values.js'
+import { ILLEGAL_TRANSITION } from './transition-cache.js'
 
 /**
  * Computes state transitions and prunes the linearizability search for a register. It is a faster replacement for the generic
@@ -135,126 +133,5 @@ export class RegisterStates {
     const { operations, availableFrom } = this.problem.crashed[group]
     const used = this.crashedUsed[group]
     return used < operations.length && availableFrom[used] <= rank
-  }
-}
-
-/** The result of {@link TransitionCache.step} for an impossible operation. */
-export const ILLEGAL_TRANSITION = -1
-
-const UNCACHED_TRANSITION = -2
-
-/** Returns the hash of a string after an append, given its hash before. */
-function extendHash(hash: number, suffix: string): number {
-  for (let i = 0; i < suffix.length; i++)
-    hash = Math.imul(hash ^ (hash >>> 15) ^ (suffix.charCodeAt(i) + 1), 0x01000193)
-  return hash
-}
-
-/**
- * Memoizes `model.step` for the linearizability search. States get numeric ids, and the model runs only once for each combination of
- * state, input and output.
- */
-export class TransitionCache {
-  readonly states: unknown[] = []
-  /** For each string that an append has produced: the id of the state before, and what was appended. */
-  readonly origins = new Map<number, { readonly before: number; readonly suffix: string }>()
-  /** Present if appends are known. Strings then get their ids from a hash that an append extends, so its cost is that of the suffix. */
-  private readonly prefixes: Lookahead['prefixes']
-  private readonly hashes: number[] = []
-  private readonly byHash = new Map<number, number>()
-  private readonly numbers = new Map<unknown, number>()
-  private readonly identity: (state: unknown) => unknown
-  private keys = new Float64Array(256).fill(-1)
-  private values = new Int32Array(256)
-  private used = 0
-
-  constructor(
-    private readonly model: Model,
-    private readonly classes: readonly OperationEquivalenceClass[],
-  ) {
-    this.identity = model.identity?.bind(model) ?? toCacheKey
-    if (model.proven === model.step && !model.identity) this.prefixes = model.lookahead?.prefixes
-  }
-
-  /** Returns the id of `state`. Equal states have equal ids. */
-  number(state: unknown): number {
-    const key = this.identity(state)
-    let number = this.numbers.get(key)
-    if (number === undefined) {
-      const isHashed = this.prefixes !== undefined && typeof state === 'string'
-      number = isHashed ? this.numberString(state, extendHash(0, state)) : this.numberApart(state)
-      this.numbers.set(key, number)
-    }
-    return number
-  }
-
-  /** Adds a state with a new id, even if an equal state exists. */
-  numberApart(state: unknown): number {
-    return this.states.push(state) - 1
-  }
-
-  /** Returns the id of the state after an operation, or {@link ILLEGAL_TRANSITION}. `classId` identifies the operation's input and output. */
-  step(state: number, classId: number): number {
-    const key = state * this.classes.length + classId
-    const at = this.locate(key)
-    if (this.keys[at] === key && this.values[at] !== UNCACHED_TRANSITION) return this.values[at]
-    const { input, output } = this.classes[classId]
-    const after = callModelStep(this.model, this.states[state], input, output)
-    const number = after === undefined ? ILLEGAL_TRANSITION : this.numberAfter(state, input, after)
-    this.set(key, number)
-    return number
-  }
-
-  /** Sets a transition without calling the model. */
-  fix(state: number, classId: number, after: number): void {
-    this.set(state * this.classes.length + classId, after)
-  }
-
-  private numberAfter(before: number, input: unknown, after: unknown): number {
-    const text = this.states[before]
-    if (this.prefixes === undefined || typeof text !== 'string') return this.number(after)
-    if (after === text) return before
-    const suffix = this.prefixes.suffix(input)
-    if (suffix === undefined) return this.number(after)
-    const number = this.numberString(after as string, extendHash(this.hashes[before], suffix))
-    this.origins.set(number, { before, suffix })
-    return number
-  }
-
-  private numberString(text: string, hash: number): number {
-    let key = hash
-    for (; this.byHash.has(key); key++)
-      if (this.states[this.byHash.get(key)!] === text) return this.byHash.get(key)!
-    const number = this.numberApart(text)
-    this.byHash.set(key, number)
-    this.hashes[number] = hash
-    return number
-  }
-
-  private locate(key: number): number {
-    const mask = this.keys.length - 1
-    let at = (Math.imul(key | 0, 0x9e3779b1) >>> 7) & mask
-    while (this.keys[at] !== -1 && this.keys[at] !== key) at = (at + 1) & mask
-    return at
-  }
-
-  private set(key: number, value: number): void {
-    if (this.used * 2 >= this.keys.length) this.grow()
-    const at = this.locate(key)
-    if (this.keys[at] === -1) this.used++
-    this.keys[at] = key
-    this.values[at] = value
-  }
-
-  private grow(): void {
-    const { keys, values } = this
-    this.keys = new Float64Array(keys.length * 4).fill(-1)
-    this.values = new Int32Array(keys.length * 4)
-    for (let i = 0; i < keys.length; i++) {
-      if (keys[i] === -1) continue
-      const at = this.locate(keys[i])
-      this.keys[at] = keys[i]
-      this.values[at] = values[i]
-    }
   }
 }

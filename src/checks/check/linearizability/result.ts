@@ -1,6 +1,7 @@
 import type { Operation } from '../../history/operation.js'
+import { type SearchLimit } from './search-limit.js'
 
-/** The verdict of a history check. `unknown` means that the search reached its step limit, or had nothing to check. It never counts as `ok`. @public */
+/** The verdict of a history check. `unknown` means that the search reached its limit of steps or memory, or had nothing to check. It never counts as `ok`. @public */
 export type Verdict = 'ok' | 'violation' | 'unknown'
 
 /**
@@ -32,6 +33,8 @@ export interface Decision {
   readonly reason?: string
   /** Returns `reason` in the wording from which ids derive. @internal */
   readonly releasedReason?: () => string | undefined
+  /** For the verdict `unknown`: whether the memory budget has ended the search. @internal */
+  readonly isOutOfMemory?: boolean
 }
 
 /** @public */
@@ -46,8 +49,10 @@ export interface LinearizabilityResult {
   readonly operations: number
   /** The first part of the state, such as a key, whose operations are not linearizable; or else the first undecided one. */
   readonly partition?: string | number
-  /** The reason for the verdict `unknown`, unless it is the step limit. */
+  /** The reason for the verdict `unknown`. After a limit, it says how far the search got, and names the option to raise. */
   readonly undecided?: string
+  /** The parts of `undecided`, if the reason is a limit. @internal */
+  readonly limit?: SearchLimit
   /** For the verdict `violation`: a minimal sub-history, with an explanation. */
   readonly counterexample: Counterexample | undefined
   /** The results for each checked part of the history, such as each key, in order of first appearance. */

@@ -1,21 +1,26 @@
 import type { Operation } from '../../history/operation.js'
 import { DeadEndDetector } from './dead-end-detector.js'
 import type { SearchProblem } from './search-problem.js'
-import { ILLEGAL_TRANSITION, RegisterStates, TransitionCache } from './register-states.js'
+import { MemoryPolicy } from './memory-policy.js'
+import { RegisterStates } from './register-states.js'
+import { ILLEGAL_TRANSITION, TransitionCache } from './transition-cache.js'
 import type { Decision } from './result.js'
 import { VisitedConfigurations } from './visited.js'
 
 /**
  * Checks linearizability by a depth-first search over operation orders that remembers visited configurations (Wing and Gong 1993, Lowe
  * 2017). Returns `unknown` after `budget` steps. A step appends one operation to the candidate order.
+ *
+ * It forgets configurations and states to stay within `memory` bytes, and returns `unknown` if it then makes no progress.
  */
-export function searchLinearization(problem: SearchProblem, budget: number): Decision {
-  return new LinearizationSearch(problem).run(budget)
+export function searchLinearization(problem: SearchProblem, budget: number, memory: number): Decision {
+  return new LinearizationSearch(problem, new MemoryPolicy(memory)).run(budget)
 }
 
 class LinearizationSearch {
   private readonly n: number
   private readonly transitions: TransitionCache | RegisterStates
+  private readonly cache: TransitionCache | undefined
   private readonly foresight: DeadEndDetector | RegisterStates | undefined
   private readonly visited: VisitedConfigurations
   private readonly placed: Uint8Array
@@ -44,7 +49,13 @@ class LinearizationSearch {
    */
   private shared = 0
 
-  constructor(private readonly problem: SearchProblem) {
+  /** The configurations of the current order up to this depth may have been forgotten. */
+  private forgottenDepth = -1
+
+  constructor(
+    private readonly problem: SearchProblem,
+    private readonly memory: MemoryPolicy,
+  ) {
     const n = (this.n = problem.completed.length)
     const { model, classes, crashed } = problem
     let capacity = n + 1
@@ -69,7 +80,7 @@ class LinearizationSearch {
       this.state = states.initial
       return
     }
-    const transitions = (this.transitions = new TransitionCache(model, classes))
+    const transitions = (this.transitions = this.cache = new TransitionCache(model, classes))
     if (model.lookahead && DeadEndDetector.isWorthwhile(model.lookahead, problem)) {
       this.foresight = new DeadEndDetector(model.lookahead, problem, transitions, this.crashedUsed)
     }
@@ -93,10 +104,8 @@ class LinearizationSearch {
           const moves = this.moves.slice(0, this.depth)
           return { verdict: 'ok', steps: this.spent, order: () => decodeLinearization(problem, moves) }
         }
-        if (this.spent > budget) {
-          this.noteFurthest()
-          return { verdict: 'unknown', steps: this.spent, order: this.furthestOrder() }
-        }
+        if (this.spent > budget) return this.giveUp(false)
+        if (!this.makeRoom(this.depth)) return this.giveUp(true)
         entering = false
         cursor =
           this.dead() || !this.visited.add(this.frontier, this.state, this.mask)
@@ -109,12 +118,84 @@ class LinearizationSearch {
         continue
       }
       this.noteFurthest()
+      if (this.depth <= this.forgottenDepth) {
+        this.visited.add(this.frontier, this.state, this.mask)
+        this.forgottenDepth = this.depth - 1
+      }
       // Backtracks to the last real choice. Read-only operations since then were linearized without branching, so they are just undone.
       while (this.depth > 0 && this.forced[this.depth - 1] === 1) this.undo()
       if (this.depth === 0) return this.refuted(this.problem.returned[this.furthest])
       const move = this.undo()
       cursor = move >= 0 ? this.next[move] : n + 1 - move
+      if (!this.recomputeStates()) return this.giveUp(true)
     }
+  }
+
+  private giveUp(isOutOfMemory: boolean): Decision {
+    this.noteFurthest()
+    return {
+      verdict: 'unknown',
+      steps: this.spent,
+      order: this.furthestOrder(),
+      ...(isOutOfMemory && { isOutOfMemory }),
+    }
+  }
+
+  /**
+   * Forgets about half of the stored data if the memory is full. Returns false if the search should end instead.
+   *
+   * @param depth - the position of `this.state` in the current order
+   */
+  private makeRoom(depth: number): boolean {
+    const { cache, visited, memory, stateBefore } = this
+    memory.track(this.frontier)
+    cache?.touch(this.state)
+    const bytes = visited.bytes + (cache?.bytes ?? 0)
+    if (bytes <= memory.limit) return true
+    const action = memory.decide(this.steps)
+    if (action !== 'forget') return action === 'continue'
+    const share = memory.limit / 2 / bytes
+    const isKept = cache?.forget(cache.bytes * share, this.selectCheckpoints(cache, depth)) ?? (() => true)
+    if (this.foresight instanceof DeadEndDetector) this.foresight.forget(isKept)
+    visited.forget(visited.bytes * share, isKept)
+    for (let at = 0; at <= this.depth; at++) if (!isKept(stateBefore[at])) stateBefore[at] = FORGOTTEN_STATE
+    this.forgottenDepth = this.depth
+    return true
+  }
+
+  /** Returns the states that must be kept: the last two, and evenly spaced ones from which the others can be computed again. */
+  private selectCheckpoints(cache: TransitionCache, depth: number): Set<number> {
+    const { stateBefore } = this
+    for (let stride = MIN_CHECKPOINT_DISTANCE; ; stride *= 2) {
+      const states = new Set<number>()
+      for (let at = 0; at < depth; at += stride)
+        if (stateBefore[at] !== FORGOTTEN_STATE) states.add(stateBefore[at])
+      let bytes = 0
+      for (const state of states) bytes += cache.sizeOf(state)
+      if (bytes <= this.memory.limit / 8 || stride >= depth)
+        return states.add(this.state).add(stateBefore[Math.max(0, depth - 1)])
+    }
+  }
+
+  /** Computes the last two states of the current order again if they were forgotten. Returns false if that is not possible. */
+  private recomputeStates(): boolean {
+    const { problem, stateBefore, depth } = this
+    let at = Math.max(0, depth - 1)
+    if (this.state !== FORGOTTEN_STATE && stateBefore[at] !== FORGOTTEN_STATE) return true
+    while (stateBefore[at] === FORGOTTEN_STATE) at--
+    while (at < depth) {
+      const move = this.moves[at]
+      this.state = this.transitions.step(
+        stateBefore[at],
+        move >= 0 ? problem.classOf[move] : problem.crashed[-1 - move].classId,
+      )
+      // This happens if the model has different states with the same identity.
+      if (this.state === ILLEGAL_TRANSITION) return false
+      stateBefore[++at] = this.state
+      this.steps++
+      if (!this.makeRoom(at)) return false
+    }
+    return true
   }
 
   /**
@@ -299,3 +380,5 @@ function decodeLinearization({ completed, crashed }: SearchProblem, moves: Array
 }
 
 const NO_MOVES_LEFT = -1
+const FORGOTTEN_STATE = -2
+const MIN_CHECKPOINT_DISTANCE = 16

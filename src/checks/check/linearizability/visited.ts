@@ -48,6 +48,7 @@ export class VisitedConfigurations {
     const uses = (this.uses = withRoom(this.uses, (this.usesEnd += USE_WIDTH)))
     uses[at] = this.lastUse
     uses[at + GROUP] = group
+    uses[at + IS_UNDONE] = 0
     uses[at + COUNT] = this.crashedUsed[group]
     this.lastUse = at
   }
@@ -58,8 +59,47 @@ export class VisitedConfigurations {
     this.lastUse = this.uses[this.lastUse]
   }
 
-  get size(): number {
-    return this.entries
+  get bytes(): number {
+    return (this.used + this.usesEnd + this.buckets.length) * Int32Array.BYTES_PER_ELEMENT
+  }
+
+  /** Forgets the configurations whose state is not kept, and the oldest ones beyond about `bytes`. */
+  forget(bytes: number, isKept: (state: number) => boolean): void {
+    const { arena, width } = this
+    const share = Math.min(1, bytes / this.bytes)
+    const end = this.used
+    let at = (this.entries - Math.floor(this.entries * share)) * width
+    for (this.used = 0; at < end; at += width) {
+      if (!isKept(arena[at + 1])) continue
+      arena.copyWithin(this.used, at, at + width)
+      this.used += width
+    }
+    this.entries = this.used / width
+    this.dropUnreferencedUses()
+    this.rehash(2 ** Math.ceil(Math.log2(this.entries + 1)))
+  }
+
+  private dropUnreferencedUses(): void {
+    const { arena, uses, keyWidth, width } = this
+    // First a mark for each use that is referenced, then its new position.
+    const moved = new Int32Array(this.usesEnd / USE_WIDTH)
+    const mark = (last: number): void => {
+      for (let use = last; use !== NO_USE && moved[use / USE_WIDTH] === 0; use = uses[use])
+        moved[use / USE_WIDTH] = 1
+    }
+    const locate = (use: number): number => (use === NO_USE ? NO_USE : moved[use / USE_WIDTH])
+    mark(this.lastUse)
+    for (let at = keyWidth; at < this.used; at += width) mark(arena[at])
+    this.usesEnd = 0
+    for (let i = 0; i < moved.length; i++) {
+      if (moved[i] === 0) continue
+      const to = (moved[i] = this.usesEnd)
+      uses.copyWithin(to, i * USE_WIDTH, (i + 1) * USE_WIDTH)
+      uses[to] = locate(uses[to])
+      this.usesEnd += USE_WIDTH
+    }
+    this.lastUse = locate(this.lastUse)
+    for (let at = keyWidth; at < this.used; at += width) arena[at] = locate(arena[at])
   }
 
   /** Marks a search state as visited. Returns false if it was already visited, possibly with fewer unanswered operations used up. */
@@ -101,11 +141,11 @@ export class VisitedConfigurations {
     arena[used + this.width - 1] = this.buckets[bucket]
     this.buckets[bucket] = used
     this.used += this.width
-    if (++this.entries > this.buckets.length) this.rehash()
+    if (++this.entries > this.buckets.length) this.rehash(this.buckets.length * 4)
   }
 
-  private rehash(): void {
-    this.buckets = new Int32Array(this.buckets.length * 4).fill(-1)
+  private rehash(buckets: number): void {
+    this.buckets = new Int32Array(buckets).fill(-1)
     const mask = this.buckets.length - 1
     for (let at = 0; at < this.used; at += this.width) {
       const bucket = this.arena[at + this.width - 2] & mask

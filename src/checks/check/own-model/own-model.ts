@@ -21,12 +21,20 @@ import { isTransactionStepArray } from '../response-steps.js'
 import { ExactStateKeys } from './exact-key.js'
 import { testUserModel, type ModelTestResult } from './probe.js'
 import { isObjectOrArray } from '../../../engine/input/is-object.js'
+import { MAP_ENTRY_BYTES, measurePrimitive, StateSizeEstimator } from '../memory-budget.js'
 
 /** The user's call of a checker is deeper in the stack than the ten frames of an ordinary error. */
 const MAX_FRAMES_TO_CALLER = 40
 
 /** The number of initial `step` calls that are all checked for mutating their state. After that, every 16th call is checked. */
 const MIN_STEPS_CHECKED_FOR_MUTATION = 10_000
+
+/** The checks for mutation may serialize this many characters at first, and this many more for each call of `step`. */
+const INITIAL_MUTATION_CHECK_CHARACTERS = 5_000_000
+const MUTATION_CHECK_CHARACTERS_PER_STEP = 200
+
+/** The share of the memory budget for the states that are kept to detect a merge. */
+const MERGE_DETECTION_SHARE = 1 / 8
 
 /** The base step budget for confirming a violation with exact state comparison. Ten times the steps of the original search are added. */
 const EXACT_SEARCH_BUDGET = 100_000
@@ -53,6 +61,7 @@ export function assertModel(field: string, model: unknown): void {
  * The search skips a state that looks equal to a visited one. If the two really differ, as Maps with different insertion orders do, it
  * may report a false violation. In that case the search is repeated with exact state comparison.
  *
+ * @param memory - the memory budget of the search, in bytes
  * @param reportsGap - whether the verdict is `unknown` if the model ignores outputs
  * @throws InputError if the model returns an invalid value, or mutates a state
  */
@@ -60,6 +69,7 @@ export function searchWithModel<R extends { readonly verdict: string; readonly s
   model: Model,
   operations: readonly Operation[],
   budget: number,
+  memory: number,
   search: (model: Model, budget: number) => R,
   reportsGap = true,
 ): R {
@@ -68,17 +78,20 @@ export function searchWithModel<R extends { readonly verdict: string; readonly s
     const attempt = (): R => search(toDeterministic(model), budget)
     return searchWithHiddenValues(attempt, () => dependsOnInequality(model, operations))
   }
-  return checkWithHiddenValues(() => searchWithUserModel(model, operations, budget, search, reportsGap))
+  return checkWithHiddenValues(() =>
+    searchWithUserModel(model, operations, budget, memory, search, reportsGap),
+  )
 }
 
 function searchWithUserModel<R extends { readonly verdict: string; readonly steps: number }>(
   model: Model,
   operations: readonly Operation[],
   budget: number,
+  memory: number,
   search: (model: Model, budget: number) => R,
   reportsGap: boolean,
 ): R {
-  const own = new UserModelValidator(getOriginalModel(model))
+  const own = new UserModelValidator(getOriginalModel(model), memory * MERGE_DETECTION_SHARE)
   const { doubt } = own.test(operations)
   const first = search(toDeterministic(own.read(false)), budget)
   if (first.verdict === 'ok' && reportsGap && doubt !== undefined)
@@ -97,7 +110,8 @@ function searchWithUserModel<R extends { readonly verdict: string; readonly step
 export const isVacuousModel = (model: Model, operations: readonly Operation[]): boolean =>
   !isBuiltInModel(model) && !new UserModelValidator(getOriginalModel(model)).test(operations).rejects
 
-const isBuiltInModel = (model: Model): boolean => model.proven !== undefined && model.proven === model.step
+export const isBuiltInModel = (model: Model): boolean =>
+  model.proven !== undefined && model.proven === model.step
 
 /**
  * Returns whether a built-in model may accept a response because two values differ, as after a refused compare-and-set or for another
@@ -119,14 +133,20 @@ const toDeterministic = (model: Model): Model =>
   model.steps ? nondeterministic(model as Required<Model>) : model
 
 class UserModelValidator {
-  /** Whether the search has merged two model states that differ, for example in the insertion order of a Map. */
+  /** Whether the search may have merged two model states that differ, for example in the insertion order of a Map. */
   hasMerged = false
   private readonly exact = new ExactStateKeys()
   private readonly keys = new WeakMap<object, string>()
   private readonly byIdentity = new Map<unknown, unknown>()
+  private readonly sizes = new StateSizeEstimator()
   private steps = 0
+  private checkedCharacters = 0
 
-  constructor(private readonly model: Model) {}
+  /** @param freeBytes - the memory for detecting a merge */
+  constructor(
+    private readonly model: Model,
+    private freeBytes = Infinity,
+  ) {}
 
   test(operations: readonly Operation[]): ModelTestResult {
     return this.asking('', () => testUserModel(this.read(true), operations))
@@ -179,8 +199,11 @@ class UserModelValidator {
     const isWatched =
       typeof state === 'object' &&
       state !== null &&
-      (++this.steps < MIN_STEPS_CHECKED_FOR_MUTATION || this.steps % 16 === 0)
-    const before = isWatched && this.keyOf(state)
+      (++this.steps < MIN_STEPS_CHECKED_FOR_MUTATION || this.steps % 16 === 0) &&
+      this.checkedCharacters <
+        INITIAL_MUTATION_CHECK_CHARACTERS + this.steps * MUTATION_CHECK_CHARACTERS_PER_STEP
+    const before = isWatched ? this.keyOf(state) : ''
+    this.checkedCharacters += before.length
     return this.asking('step', () => {
       const after = step()
       if (isWatched && this.exact.of(state) !== before)
@@ -207,10 +230,15 @@ class UserModelValidator {
     const identity = model.identity
       ? this.asking('identity', () => requirePrimitiveKey(model.identity!(state)))
       : instanceKey(state)
-    if (this.hasMerged) return identity
+    if (this.hasMerged || (!model.identity && typeof state !== 'object')) return identity
     const earlier = this.byIdentity.get(identity)
-    if (earlier === undefined) this.byIdentity.set(identity, state)
-    else this.hasMerged = earlier !== state && this.keyOf(earlier) !== this.keyOf(state)
+    if (earlier === undefined) {
+      this.byIdentity.set(identity, state)
+      this.freeBytes -= MAP_ENTRY_BYTES + measurePrimitive(identity) + this.sizes.estimate(state, identity)
+      // Without the earlier states, a merge cannot be ruled out.
+      this.hasMerged = this.freeBytes < 0
+    } else this.hasMerged = earlier !== state && this.keyOf(earlier) !== this.keyOf(state)
+    if (this.hasMerged) this.byIdentity.clear()
     return identity
   }
 

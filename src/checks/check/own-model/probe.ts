@@ -94,7 +94,7 @@ const MAX_OPERATION_KINDS = 8
  * Returns a function that guesses an operation's type from its input, such as "put" for `{ f: 'put', key, value }`. It combines the
  * field names with the first string field that has few distinct values in the history.
  */
-function createInputClassifier(operations: readonly Operation[]): (input: unknown) => string {
+export function createInputClassifier(operations: readonly Operation[]): (input: unknown) => string {
   const fieldsOf = (input: unknown): [string, unknown][] =>
     typeof input === 'object' && input !== null
       ? Object.entries(input).slice(0, MAX_OPERATION_KINDS)
@@ -200,7 +200,7 @@ function isInformativeOutput(
 }
 
 /** Returns the states that the model allows after an operation. An exception counts as a rejection of the output, and gives `[]`. */
-function tryStep(model: Model, state: unknown, input: unknown, output: unknown): readonly unknown[] {
+export function tryStep(model: Model, state: unknown, input: unknown, output: unknown): readonly unknown[] {
   try {
     return listNextStates(model, state, input, output)
   } catch (error) {

@@ -8,6 +8,15 @@ import type { Verdict } from '../linearizability/result.js'
 import { assertModel, searchWithModel } from '../own-model/own-model.js'
 import { instanceKey, valueKey } from '../values.js'
 import { dropUnknownCommands } from '../operator-commands.js'
+import {
+  DEFAULT_MEMORY_MB,
+  MAP_ENTRY_BYTES,
+  measurePrimitive,
+  MEGABYTE,
+  MEMORY_OPTION,
+  StateSizeEstimator,
+} from '../memory-budget.js'
+import { describeSearchLimit, type SearchLimit } from '../linearizability/search-limit.js'
 
 /** The result of {@link checkSequentialConsistency}. @public */
 export interface SequentialResult {
@@ -16,7 +25,7 @@ export interface SequentialResult {
   readonly steps: number
   /** For the verdict `ok`: a legal order of the operations that keeps each process's own order. Otherwise the longest legal prefix found. */
   readonly order: readonly Operation[]
-  /** The reason for the verdict `unknown`, unless it is the step limit. */
+  /** The reason for the verdict `unknown`. After a limit, it says how far the search got, and names the option to raise. */
   readonly undecided?: string
 }
 
@@ -28,6 +37,7 @@ export interface SequentialResult {
  * An operation with unknown outcome may take effect at any position after the earlier operations of its process, or never.
  *
  * @param options.steps the maximum number of search steps (default 2 million); beyond it, the verdict is `unknown`
+ * @param options.memory the memory for stored states, in MB (default 256); beyond it, the verdict is `unknown`
  * @example
  * ```ts
  * checkSequentialConsistency(history, kv()).verdict
@@ -37,17 +47,17 @@ export interface SequentialResult {
 export function checkSequentialConsistency<S, I, O>(
   operations: readonly Operation<I, O>[],
   model: Model<S, I, O>,
-  options: { steps?: number } = {},
+  options: { steps?: number; memory?: number } = {},
 ): SequentialResult {
   assertHistory(operations)
-  parseOptions('checkSequentialConsistency', options, { steps: STEP_BUDGET_OPTION })
-  const { steps: budget = 2_000_000 } = options
+  parseOptions('checkSequentialConsistency', options, { steps: STEP_BUDGET_OPTION, memory: MEMORY_OPTION })
+  const { steps: budget = 2_000_000, memory = DEFAULT_MEMORY_MB } = options
   operations = dropUnknownCommands(operations, model)
   assertModel('model', model)
   assertKeysAreSeparated(operations, model)
-  return searchWithModel(model, operations, budget, (single, steps) => {
+  return searchWithModel(model, operations, budget, memory * MEGABYTE, (single, steps) => {
     assertKnownOperations(operations, single)
-    return new SequentialOrderSearch(operations, adaptToNullElements(single, operations)).run(steps)
+    return new SequentialOrderSearch(operations, adaptToNullElements(single, operations)).run(steps, memory)
   })
 }
 
@@ -71,6 +81,9 @@ class SequentialOrderSearch {
   private readonly seen = new Set<string>()
   private readonly split: boolean
   private steps = 0
+  private readonly sizes = new StateSizeEstimator()
+  /** The memory of `seen`, and of the states of the current order. */
+  private bytes = 0
 
   constructor(
     operations: readonly Operation[],
@@ -99,14 +112,15 @@ class SequentialOrderSearch {
     this.at = this.lines.map(() => 0)
   }
 
-  run(budget: number): SequentialResult {
+  run(budget: number, megabytes: number): SequentialResult {
     // Each frame stores the next process sequence to try. When all have been tried, the search backtracks by one operation.
-    const frames: { line: number; before: unknown; part: string; next: number }[] = []
+    const frames: { line: number; before: unknown; part: string; next: number; bytes: number }[] = []
     let next = 0
     this.seen.add(this.key())
     for (;;) {
       if (this.complete()) return { verdict: 'ok', steps: this.steps, order: this.order }
-      if (this.steps > budget) return { verdict: 'unknown', steps: this.steps, order: this.longest }
+      if (this.steps > budget) return this.giveUp('steps', this.steps)
+      if (this.bytes > megabytes * MEGABYTE) return this.giveUp('memory', megabytes)
       const placed = this.advance(next)
       if (placed) {
         frames.push(placed)
@@ -119,8 +133,16 @@ class SequentialOrderSearch {
       this.order.pop()
       this.at[frame.line]--
       this.states.set(frame.part, frame.before)
+      this.bytes -= frame.bytes
       next = frame.next
     }
+  }
+
+  private giveUp(option: SearchLimit['option'], amount: number): SequentialResult {
+    const order = this.order.length > this.longest.length ? this.order : this.longest
+    const operations = this.lines.reduce((sum, line) => sum + line.operations.length, 0)
+    const undecided = describeSearchLimit({ option, amount, ordered: order.length, operations })
+    return { verdict: 'unknown', steps: this.steps, order, undecided }
   }
 
   private complete(): boolean {
@@ -152,10 +174,12 @@ class SequentialOrderSearch {
         continue
       }
       this.seen.add(key)
+      const bytes = state === before ? 0 : this.sizes.estimate(state, key)
+      this.bytes += MAP_ENTRY_BYTES + measurePrimitive(key) + bytes
       this.order.push(operation)
       // Delaying a legal read-only operation never helps, so backtracking need not try other processes at this position.
       const next = this.model.pure?.(input, output) ? this.lines.length : l + 1
-      return { line: l, before, part, next }
+      return { line: l, before, part, next, bytes }
     }
     return undefined
   }

@@ -62,6 +62,8 @@ export class ClientHistory {
   }
 }
 
+const HISTORY_BYTES = 1000
+
 /** Interns client histories, so that equal histories share one object and index. */
 export class ClientHistories {
   readonly none: ClientHistory
@@ -110,6 +112,7 @@ export class ClientHistories {
     if (history === undefined) {
       history = new ClientHistory(this.known.size, this.clients, operations, this.isOperatorCommand)
       this.known.set(key, history)
+      this.keys.countEntry(key, HISTORY_BYTES)
     }
     return history
   }

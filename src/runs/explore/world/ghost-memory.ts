@@ -5,6 +5,7 @@ import type { IterationOrderDetector } from './order-sensitivity.js'
 import type { ValueKeyEncoder } from './keys.js'
 import type { LocalState, NodeEventOutcome } from './local-state.js'
 import type { Ghosts, InternedGhostVariables, WorldNode } from './world-state.js'
+import { MAP_ENTRY_BYTES } from '../../../checks/check/memory-budget.js'
 
 /** Interns the values of the ghost (history) variables. */
 export class GhostVariableTable {
@@ -41,6 +42,7 @@ export class GhostVariableTable {
       )
       keys.isMirrored = false
       this.next.set(key, after)
+      keys.countEntry(key, MAP_ENTRY_BYTES)
     }
     return after
   }
@@ -50,7 +52,10 @@ export class GhostVariableTable {
     seal(value)
     const key = this.keys.of(value)
     let remembered = this.known.get(key)
-    if (remembered === undefined) this.known.set(key, (remembered = { index: this.known.size, value }))
+    if (remembered === undefined) {
+      this.known.set(key, (remembered = { index: this.known.size, value }))
+      this.keys.countEntry(key, 4 * MAP_ENTRY_BYTES)
+    }
     return remembered
   }
 }

@@ -41,6 +41,14 @@ export class ValueKeyEncoder {
     this.ordered = keepsOrder ? undefined : new ValueKeyEncoder(snapshots, true)
   }
 
+  /** The estimated memory of the values that tables have stored under these keys. */
+  storedBytes = 0
+
+  /** Counts a new entry of a table. A value exists in several copies and keys, whose sizes follow from the length of its key. */
+  countEntry(key: string, fixedBytes: number): void {
+    this.storedBytes += fixedBytes + key.length * BYTES_PER_KEY_CHARACTER
+  }
+
   of(value: unknown): string {
     const key = this.key(value, new Map())
     if (this.ordered === undefined || this.hasMerged || this.isMirrored) return key
@@ -139,6 +147,8 @@ export class ValueKeyEncoder {
     return identity
   }
 }
+
+const BYTES_PER_KEY_CHARACTER = 12
 
 const COLLECTION_PROTOTYPES = new Set<object>([Map.prototype, Set.prototype])
 

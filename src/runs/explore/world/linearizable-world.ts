@@ -24,10 +24,13 @@ export function linearizableWorld<S, I, O>(model: Model<S, I, O>): WorldProperty
     holds({ history }) {
       let holds = judged.get(history)
       if (holds === undefined) {
-        const { verdict, undecided } = checkLinearizability(fillEmptyOutputs(history, model) as never, model)
+        const { verdict, undecided, limit } = checkLinearizability(
+          fillEmptyOutputs(history, model) as never,
+          model,
+        )
         if (verdict === 'unknown')
           throw new Error(
-            `linearizability: ${undecided ?? 'the search reached its step limit. Explore fewer operations.'}`,
+            `linearizability: ${limit ? `the search reached its limit of ${limit.option}. Explore fewer operations.` : undecided}`,
           )
         judged.set(history, (holds = verdict === 'ok'))
       }

@@ -37,6 +37,9 @@ const MAX_CALLS_ON_ORIGINALS = 500
 /** How often an original gets an event that seems to leave its state unchanged. */
 const IDLE_EVENT_REPEATS = 12
 
+const LOCAL_STATE_BYTES = 2000
+const OUTCOME_BYTES = 500
+
 /** Runs handlers once for each combination of a node's state and an event. */
 export class NodeTransitions {
   private readonly known = new Map<string, LocalState>()
@@ -111,8 +114,10 @@ export class NodeTransitions {
     work: () => readonly NodeEventOutcome[],
   ): readonly NodeEventOutcome[] {
     let outcomes = local.outcomes.get(key)
-    if (outcomes === undefined)
+    if (outcomes === undefined) {
       local.outcomes.set(key, (outcomes = guardProcess(this.sites[local.node].id, work)))
+      this.keys.countEntry(key, outcomes.length * OUTCOME_BYTES)
+    }
     return outcomes
   }
 
@@ -267,6 +272,7 @@ export class NodeTransitions {
     if (local === undefined) {
       local = new LocalState(this.known.size, content)
       this.known.set(key, local)
+      keys.countEntry(key, LOCAL_STATE_BYTES)
     }
     return local
   }

@@ -9,6 +9,9 @@ export interface Envelope {
   readonly message: unknown
 }
 
+/** The memory of a message with its actions, apart from its contents. */
+const MESSAGE_BYTES = 600
+
 /** All messages that were ever sent. Each is stored once. */
 export class MessageTable {
   readonly all: Envelope[] = []
@@ -27,6 +30,7 @@ export class MessageTable {
     if (index === undefined) {
       index = this.all.length
       this.known.set(key, index)
+      this.keys.countEntry(key, MESSAGE_BYTES)
       this.all.push({ index, from, to, message })
     }
     return index

@@ -17,6 +17,7 @@ import { InputError, formatValue, unknownWord } from '../../../engine/input/inde
 import { getLocalStateFields } from './local-steps.js'
 import type { LocalState } from './local-state.js'
 import { encodeStateKey, type WorldState } from './world-state.js'
+import { MAP_ENTRY_BYTES } from '../../../checks/check/memory-budget.js'
 
 /** Replaces the names of nodes in values. */
 class NodeNamePermuter {
@@ -187,6 +188,7 @@ export class SymmetryReducer {
         disk: { seen: seen === safe ? renamedSafe : values.of(seen), safe: renamedSafe },
       })
       locals.set(local, renamed)
+      this.space.keys.countEntry('', MAP_ENTRY_BYTES)
     }
     return renamed
   }
@@ -197,6 +199,7 @@ export class SymmetryReducer {
       const { from, to: receiver, message } = this.space.messages.all[index]
       renamed = this.space.messages.number(to[from], to[receiver], values.of(message))
       messages.set(index, renamed)
+      this.space.keys.countEntry('', MAP_ENTRY_BYTES)
     }
     return renamed
   }

@@ -17,6 +17,9 @@ import { WorldStateTables } from './world-space.js'
 import { DefinitionSite } from '../../../checks/check/definition-site.js'
 import { UnknownFields } from '../unknown-fields.js'
 
+/** The memory of a state and its arrays, without their items. */
+const STATE_BYTES = 240
+
 /** A model whose transitions are computed by running real process code. Pass it to `explore`. @public */
 export interface WorldModel extends Model<WorldState, WorldAction> {
   /** The number of distinct per-node states and of distinct messages found so far. */
@@ -92,6 +95,10 @@ export function worldModel(options: WorldModelOptions): WorldModel {
       const isTooCoarse = parts.space.keys.hasMerged && parts.space.mirror.orderMatters
       if (isTooCoarse) parts = partsOf(true)
       return isTooCoarse
+    },
+    memory: {
+      countTables: () => parts.space.keys.storedBytes,
+      countState: ({ nodes, flight }) => STATE_BYTES + 8 * (nodes.length + flight.length),
     },
     ...(untested && { untested }),
     listGaps: () => [...budgets.listGaps(), ...fields.listGaps()],

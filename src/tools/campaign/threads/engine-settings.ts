@@ -15,8 +15,14 @@ export const delayV8Optimisation = (): void => setV8Flags('--interrupt-budget=60
 export const reduceV8BackgroundWork = (): void =>
   setV8Flags('--max-inlined-bytecode-size-cumulative=250', '--no-parallel-scavenge')
 
-/** The heap limits of worker threads. Most objects live until their run ends, so a larger young generation avoids copying them. */
-export const resourceLimits = { maxYoungGenerationSizeMb: 192 }
+/**
+ * Returns the heap limits of worker threads. Most objects live until their run ends, so a larger young generation avoids copying them. In a
+ * small heap it must be small too: V8 collects the whole heap all the time if the young objects might not fit into the rest.
+ */
+export function getResourceLimits(): { maxYoungGenerationSizeMb: number } {
+  const heapMb = process.getBuiltinModule('node:v8').getHeapStatistics().heap_size_limit / 2 ** 20
+  return { maxYoungGenerationSizeMb: heapMb < 512 ? 48 : 192 }
+}
 
 /** The largest number of worker threads. */
 export const MAX_WORKERS = 256

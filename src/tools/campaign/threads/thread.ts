@@ -4,7 +4,7 @@ import { parentPort, type Transferable, Worker, workerData } from 'node:worker_t
 import type { Signal } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
 import { builtFile } from '../../system/own-package.js'
-import { resourceLimits } from './engine-settings.js'
+import { getResourceLimits } from './engine-settings.js'
 import { describeHowToLocate, terminateThreads, shareHeartbeat, watchHeartbeats } from './heartbeat.js'
 import {
   declareVariable,
@@ -56,7 +56,7 @@ export class TaskThread {
     // In jest, `process.env` is a copy that threads do not inherit. A thread writes no coverage, because it runs instrumented
     // copies of the project's files.
     this.worker = new Worker(builtFile(file), {
-      resourceLimits,
+      resourceLimits: getResourceLimits(),
       workerData: { servedFile: file, variables: listDeclaredVariables() },
       env: { ...process.env, ...(process.env.NODE_V8_COVERAGE && { NODE_V8_COVERAGE: '' }) },
     })

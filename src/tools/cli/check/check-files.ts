@@ -36,7 +36,7 @@ const EVENT_ORDERS: readonly string[] = ['lines', 'time']
  * @throws InputError when the model does not exist or does not support an option
  */
 export function selectHistoryChecker(options: CheckArguments): HistoryChecker {
-  const { model, initial, level, every, verify, steps } = options
+  const { model, initial, level, every, verify, steps, memory } = options
   if (options.order !== undefined && !EVENT_ORDERS.includes(options.order))
     throw unknownWord('--order', options.order, EVENT_ORDERS, 'an order')
   const domain = createDomainChecker(options)
@@ -49,12 +49,17 @@ export function selectHistoryChecker(options: CheckArguments): HistoryChecker {
       [...modelNames, ...transactionModels, ...DOMAIN_CHECK_NAMES],
       'a model',
     )
-  const useless = transactions ? { initial, every, steps } : { level }
+  const useless = transactions ? { initial, every, steps, memory } : { level }
   for (const [name, value] of Object.entries(useless))
     if (value !== undefined) throw new InputError(`--${name}`, `it has no effect on the model ${model}`)
   if (transactions) return createTransactionChecker(model, parseConsistencyLevel(level), verify ?? false)
   const stock = createBuiltInModel(model, initial)
-  const asked = { every: every ?? false, verify: verify ?? false, ...(steps !== undefined && { steps }) }
+  const asked = {
+    every: every ?? false,
+    verify: verify ?? false,
+    ...(steps !== undefined && { steps }),
+    ...(memory !== undefined && { memory }),
+  }
   return (source, history, layout) => {
     const judged = createLinearizabilityChecker(partitionByKey(stock, history, source), asked)(
       source,

@@ -23,7 +23,7 @@ Exit codes:
   0  every history is ok
   1  a history violates the model
   2  wrong usage, or a file cannot be read; the other files are still checked
-  3  undecided: no history violates the model, but a search reached its limit of steps`
+  3  undecided: no history violates the model, but a search reached its limit of steps or memory`
 
 export function createCheckCommand(done: (exit: Exit) => void): Command {
   return new Command('check')
@@ -44,6 +44,11 @@ export function createCheckCommand(done: (exit: Exit) => void): Command {
       '--steps <n>',
       'maximum number of search steps for each history (default: 20000000)',
       integerParser('--steps', 1, Number.MAX_SAFE_INTEGER),
+    )
+    .option(
+      '--memory <mb>',
+      'memory for the stored states of a search, in MB (default: 256)',
+      integerParser('--memory', 1, 1e6),
     )
     .option('--json', 'print one line with a JSON object for each history')
     .addHelpText('after', HELP_FOOTER)

@@ -152,6 +152,7 @@ export function createDomainChecker({
   every,
   verify,
   steps,
+  memory,
 }: CheckArguments): HistoryChecker | undefined {
   if (!DOMAIN_CHECK_NAMES.includes(model)) return undefined
   const useless = {
@@ -159,6 +160,7 @@ export function createDomainChecker({
     every,
     verify,
     steps,
+    memory,
     ...(!CHECKS_WITH_INITIAL_VALUE.includes(model) && { initial }),
   }
   for (const [name, value] of Object.entries(useless))

@@ -10,26 +10,28 @@ import type { Operation } from 'seedbed/history'
 import { TOO_MANY_TO_VERIFY } from '../../../checks/check/linearizability/verify.js'
 import { formatKey } from '../../../checks/check/values.js'
 import { InputError, formatValue } from '../../../engine/input/index.js'
-import { formatThousands, wrapWords } from '../output/table.js'
+import { wrapWords } from '../output/table.js'
 import { getElapsedMs, type HistoryChecker, type HistoryResult } from './judged.js'
 import { assertInputs } from './stock-model.js'
+import { describeSearchLimit } from '../../../checks/check/linearizability/search-limit.js'
 
 /** The options of the linearizability checker. */
 export interface HistoryCheckSettings {
   readonly every: boolean
   readonly verify: boolean
   readonly steps?: number
+  readonly memory?: number
 }
 
 /** Returns a function that checks whether a history is linearizable. */
 export function createLinearizabilityChecker(
   model: Model,
-  { every, verify, steps }: HistoryCheckSettings,
+  { every, verify, ...limits }: HistoryCheckSettings,
 ): HistoryChecker {
   return (source, history) => {
     assertInputs(model, history, source)
     const begun = performance.now()
-    const result = checkLinearizability(history, model, { every, ...(steps !== undefined && { steps }) })
+    const result = checkLinearizability(history, model, { every, ...limits })
     const ms = getElapsedMs(begun)
     const { verdict, algorithm, operations } = result
     const wrong = verify ? verifyResult(history, model, result) : undefined
@@ -91,7 +93,7 @@ function partitionsToJson({ partitions }: LinearizabilityResult): object[] {
 
 function describeResult(
   source: string,
-  { verdict, partition, steps, partitions, undecided }: LinearizabilityResult,
+  { verdict, partition, partitions, undecided, limit }: LinearizabilityResult,
   counterexample: Counterexample | undefined,
   model: Model,
 ): HistoryResult['story'] {
@@ -100,8 +102,8 @@ function describeResult(
     partition === undefined ? '' : ` · ${model.name === 'kv' ? 'key' : 'partition'} ${formatValue(partition)}`
   const others = listPartitionsByVerdict(partitions)
   if (verdict === 'unknown') {
-    const spent = undecided ?? `undecided after ${formatThousands(steps)} steps; --steps allows more`
-    return { heading: `${source} · unknown${of}`, lines: [spent, ...others] }
+    const spent = limit ? describeSearchLimit(limit, (option) => `--${option}`) : undecided!
+    return { heading: `${source} · unknown${of}`, lines: [...wrapWords(spent.split(' '), 100), ...others] }
   }
   if (counterexample === undefined) {
     const why = 'the explanation would take too many steps'

@@ -66,5 +66,6 @@ export interface CheckArguments {
   readonly every?: boolean
   readonly verify?: boolean
   readonly steps?: number
+  readonly memory?: number
   readonly json?: boolean
 }

@@ -36,6 +36,11 @@ export function createExploreCommand(done: (exit: Exit) => void): Command {
     )
     .option('--depth <n>', 'maximum depth', integerParser('--depth', 1, 1e9))
     .option('--states <n>', 'maximum number of distinct states', integerParser('--states', 1, 1e9))
+    .option(
+      '--memory <mb>',
+      'memory for stored states, in MB (default: 256)',
+      integerParser('--memory', 1, 1e6),
+    )
     .option('--symmetry', 'treat states as equal if they differ only in the names of interchangeable parts')
     .option('--reduction', 'skip equivalent orders of independent actions')
     .option('--every', 'continue after a violation, and find one for each property')

@@ -87,6 +87,7 @@ const END_REASONS: Record<EndedBy, string> = {
   exhausted: 'completion: every reachable state was explored',
   depth: 'the limit of --depth',
   states: 'the limit of --states',
+  memory: 'the limit of --memory. Raise it, or bound the search with --depth or --states',
   within: "the model's own limit",
   violation: 'the violation',
   interrupted: 'Ctrl-C',
@@ -187,8 +188,12 @@ function toExploreOptions(
   violates: string | undefined,
   signal: { readonly aborted: boolean },
 ): ExploreOptions {
-  const { order, depth, states, symmetry = false, reduction = false, every } = given
-  const bounds = { ...(depth !== undefined && { depth }), ...(states !== undefined && { states }) }
+  const { order, depth, states, memory, symmetry = false, reduction = false, every } = given
+  const bounds = {
+    ...(depth !== undefined && { depth }),
+    ...(states !== undefined && { states }),
+    ...(memory !== undefined && { memory }),
+  }
   const stopAt = every ? 'never' : violates === undefined ? 'first' : { property: violates }
   return { order, ...bounds, symmetry, reduction, stopAt, signal }
 }
@@ -236,6 +241,7 @@ export interface ExploreArguments {
   readonly order: 'breadth' | 'depth'
   readonly depth?: number
   readonly states?: number
+  readonly memory?: number
   readonly symmetry?: boolean
   readonly reduction?: boolean
   readonly every?: boolean

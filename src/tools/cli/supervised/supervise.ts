@@ -3,7 +3,7 @@ import { isatty } from 'node:tty'
 import { SHARE_ENV, Worker } from 'node:worker_threads'
 import { Exit } from '../exit-code.js'
 import { toOneLine, sanitizeText } from '../../report/text/safe-text.js'
-import { resourceLimits } from '../../campaign/threads/engine-settings.js'
+import { getResourceLimits } from '../../campaign/threads/engine-settings.js'
 import {
   COMMAND_THREAD_TAG,
   formatOverdueMessage,
@@ -39,7 +39,7 @@ export function supervise(): void {
   const thread = new Worker(new URL('./command.js', import.meta.url), {
     argv: process.argv.slice(2),
     env: SHARE_ENV,
-    resourceLimits,
+    resourceLimits: getResourceLimits(),
     stdout: true,
     stderr: true,
     workerData: { seedbed: COMMAND_THREAD_TAG, interrupted, columns } satisfies CommandThreadData,

@@ -1,0 +1,111 @@
+import type { Operation } from '../../history/operation.js'
+import type { Model } from '../model.js'
+import { appendLog, priorityQueue, queue, set, stack, unorderedQueue } from '../models/collections.js'
+import { tryStep } from '../own-model/probe.js'
+import type { ElementFlow } from './element-flow.js'
+
+/** A built-in model that behaves like another model on a few operations, and the history in its terms. */
+export interface SimilarModel {
+  /** The name of the function that creates it. */
+  readonly name: string
+  readonly model: Model
+  /** For each operation of the translated history, its original. */
+  readonly originals: ReadonlyMap<Operation, Operation>
+}
+
+/** The collections, by whether they can give out the smaller and the larger of two elements: after inserting them ascending, then descending. */
+const COLLECTIONS: ReadonlyMap<string, readonly [string, () => Model, string, string]> = new Map([
+  ['true,false,false,true', ['queue', queue as () => Model, 'enqueue', 'dequeue']],
+  ['false,true,true,false', ['stack', stack, 'push', 'pop']],
+  ['true,false,true,false', ['priorityQueue', priorityQueue, 'insert', 'extract']],
+  ['true,true,true,true', ['unorderedQueue', unorderedQueue, 'enqueue', 'dequeue']],
+])
+
+/** Finds a built-in model with a fast algorithm that responds like `model` to some operations of the history. This proves nothing. */
+export function findSimilarModel(flow: ElementFlow, model: Model): SimilarModel | undefined {
+  const insertions = new Map([...flow.inserted].map(([operation, element]) => [element, operation]))
+  const accepts = (elements: readonly unknown[], last: Operation): boolean => {
+    let state: unknown = model.init()
+    for (const element of elements) {
+      ;[state] = tryStep(model, state, insertions.get(element)!.input, undefined)
+      if (state === undefined) return false
+    }
+    return tryStep(model, state, last.input, last.output).length > 0
+  }
+  const responses = [...flow.returned].map(([operation, elements]) => ({
+    operation,
+    elements: [...new Set(elements)],
+  }))
+
+  const read = responses.find(({ elements }) => elements.length > 1)
+  if (read && accepts(read.elements, read.operation))
+    return translateGrowth(flow, accepts(read.elements.toReversed(), read.operation))
+
+  const first = responses.find(({ elements }) => elements.length === 1)
+  const second = responses.find(({ elements }) => elements.length === 1 && elements[0] !== first!.elements[0])
+  if (!first || !second) return undefined
+  const takes =
+    (first.elements[0] as number) < (second.elements[0] as number) ? [first, second] : [second, first]
+  const ascending = takes.map(({ elements }) => elements[0])
+  const pattern = [ascending, ascending.toReversed()].flatMap((elements) =>
+    takes.map(({ operation }) => accepts(elements, operation)),
+  )
+  const found = COLLECTIONS.get(pattern.join())
+  // A read of a register or a map also returns one element, but leaves it in place.
+  if (!found || !isRemoval(model, insertions.get(first.elements[0])!, first.operation)) return undefined
+  const [name, create, put, take] = found
+  const kinds = new Set(
+    responses.flatMap(({ operation, elements }) =>
+      elements.length > 0 ? [flow.kindOf(operation.input)] : [],
+    ),
+  )
+  return translate(flow, name, create(), put, (operation) =>
+    kinds.has(flow.kindOf(operation.input))
+      ? { input: { f: take }, output: flow.returned.get(operation)?.[0] ?? null }
+      : undefined,
+  )
+}
+
+/** Returns whether the model rejects the second of two equal responses after one insertion. */
+function isRemoval(model: Model, put: Operation, { input, output }: Operation): boolean {
+  const [full] = tryStep(model, model.init(), put.input, undefined)
+  const [empty] = full === undefined ? [] : tryStep(model, full, input, output)
+  return empty !== undefined && tryStep(model, empty, input, output).length === 0
+}
+
+function translateGrowth(flow: ElementFlow, isSet: boolean): SimilarModel | undefined {
+  const translateRead = (operation: Operation<unknown, unknown>): Call | undefined => {
+    const { output, outcome } = operation
+    if (outcome !== 'ok' || typeof output === 'object')
+      return { input: { f: 'read' }, output: flow.returned.get(operation) }
+    if (!isSet || typeof output !== 'boolean') return undefined
+    return { input: { f: 'contains', value: flow.mentioned.get(operation)![0] ?? null }, output }
+  }
+  return isSet
+    ? translate(flow, 'set', set(), 'add', translateRead)
+    : translate(flow, 'appendLog', appendLog(), 'append', translateRead)
+}
+
+type Call = Pick<Operation<unknown, unknown>, 'input' | 'output'>
+
+/** Returns undefined if an operation has no counterpart in the built-in model. */
+function translate(
+  flow: ElementFlow,
+  name: string,
+  model: Model,
+  put: string,
+  translateOther: (operation: Operation) => Call | undefined,
+): SimilarModel | undefined {
+  const originals = new Map<Operation, Operation>()
+  for (const operation of flow.operations) {
+    const call = flow.inserted.has(operation)
+      ? { input: { f: put, value: flow.inserted.get(operation) } }
+      : translateOther(operation)
+    if (!call) return undefined
+    originals.set(
+      { ...operation, input: call.input, output: operation.outcome === 'ok' ? call.output : undefined },
+      operation,
+    )
+  }
+  return { name, model, originals }
+}
