@@ -38,7 +38,7 @@ const LARGE_STATE_BYTES = MEGABYTE
  * measured, and the states in between count like the last one. An object that several states share counts once.
  */
 export class StateSizeEstimator {
-  private readonly counted = new WeakSet<object>()
+  private counted: WeakSet<object> | undefined
   private skips = 0
   private bytes = 0
   private keyLength = 0
@@ -56,12 +56,13 @@ export class StateSizeEstimator {
   }
 
   private measure(state: object): number {
+    const counted = (this.counted ??= new WeakSet())
     const waiting = [state]
     let bytes = 0
     const add = (part: unknown): void => {
       if (typeof part !== 'object' || part === null) bytes += measurePrimitive(part)
-      else if (!this.counted.has(part)) {
-        this.counted.add(part)
+      else if (!counted.has(part)) {
+        counted.add(part)
         waiting.push(part)
       }
     }

@@ -6,9 +6,6 @@ const INITIAL_LIMIT_BYTES = 32 * MEGABYTE
 /** A search makes progress if it needs at most this many steps for each operation that it gains, or rules out. */
 const MAX_STEPS_PER_OPERATION = 256
 
-/** How often a search may fill its whole budget without progress. It would then mostly repeat the work that it has forgotten. */
-const MAX_FILLS_WITHOUT_PROGRESS = 3
-
 /**
  * Decides what the linearizability search does when its memory is full. A search that moves steadily through the history, forwards or
  * backwards, needs only its recent states.
@@ -21,7 +18,8 @@ export class MemoryPolicy {
   private lowest = 0
   private gained = 0
   private stepsBefore = 0
-  private fills = 0
+  /** Whether the search has filled its whole budget without progress. After a second time, it would mostly repeat forgotten work. */
+  private isStalled = false
 
   constructor(private readonly budget: number) {
     this.limit = Math.min(budget, INITIAL_LIMIT_BYTES)
@@ -43,9 +41,12 @@ export class MemoryPolicy {
     const hasProgress = this.gained * MAX_STEPS_PER_OPERATION > steps - this.stepsBefore
     this.gained = 0
     this.stepsBefore = steps
-    if (hasProgress) return 'forget'
-    if (this.limit === this.budget) return ++this.fills > MAX_FILLS_WITHOUT_PROGRESS ? 'stop' : 'forget'
-    this.limit = Math.min(this.budget, 2 * this.limit)
-    return 'continue'
+    if (!hasProgress && this.limit < this.budget) {
+      this.limit = Math.min(this.budget, 2 * this.limit)
+      return 'continue'
+    }
+    if (!hasProgress && this.isStalled) return 'stop'
+    this.isStalled = !hasProgress
+    return 'forget'
   }
 }

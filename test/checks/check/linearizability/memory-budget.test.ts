@@ -12,6 +12,7 @@ import type { Operation } from '../../../../src/checks/history/index.js'
 import { bruteForce } from '../brute-force.js'
 import { randomHistory, workloads } from '../random-history.js'
 import { Random } from '../random.js'
+import { partitionHistory } from '../../../../src/checks/check/linearizability/check-linearizability.js'
 
 afterEach(() => vi.restoreAllMocks())
 
@@ -60,7 +61,11 @@ describe.each(workloads)('$name', (workload) => {
   it('gets a guessed order only if brute force finds one', () => {
     for (let seed = 1; seed <= 100; seed++) {
       const history = randomHistory(new Random(seed), workload, 7)
-      if (guessOrder(history, own, 10_000, 2 ** 20).order)
+      if (
+        partitionHistory(history, own).every(
+          ({ operations }) => guessOrder(operations, own, 10_000, 2 ** 20).order,
+        )
+      )
         expect(bruteForce(history, workload.model)).toBe('ok')
     }
   })
