@@ -7,6 +7,7 @@ import type {
   ExplorationProgress,
   ExploreOptions,
   Model,
+  ModelTables,
   Property,
   StateKey,
 } from './model.js'
@@ -16,7 +17,7 @@ import {
   IntegerStateKeyTable,
   StringStateKeyTable,
 } from './state-tables.js'
-import { NO_PARENT, reconstructPath, StateRecomputer } from './model-paths.js'
+import { getMatchingTables, NO_PARENT, reconstructPath, StateRecomputer } from './model-paths.js'
 import { ModelMistakeDetector } from './state-sample.js'
 import { type ActionIndexes, EMPTY_SLEEP_SET, SleepSets } from './sleep-sets.js'
 import { decideVerdict, type Gap, mergeGaps, validateUntested } from '../../engine/input/gap.js'
@@ -47,6 +48,7 @@ export class Explorer<State, Action> {
   private readonly mostDepth: number
   private readonly mostStates: number
   private readonly mostBytes: number
+  private readonly tables: ModelTables<State> | undefined
   private readonly sizes = new StateSizeEstimator()
   private readonly recomputer: StateRecomputer<State, Action>
   /** The memory that the model's own tables had from earlier explorations. */
@@ -84,14 +86,10 @@ export class Explorer<State, Action> {
     validateOptions(model, options)
     this.sample = model.refine === undefined ? new ModelMistakeDetector(model, memory * MEGABYTE) : undefined
     this.fields = model.listGaps === undefined ? new UnknownFields('state') : undefined
+    this.tables = getMatchingTables(model)
     this.mostBytes = memory * MEGABYTE
-    this.modelBytesBefore = model.memory?.countTables() ?? 0
-    this.frontier =
-      order === 'breadth'
-        ? new BreadthFirstFrontier(this.mostBytes * FRONTIER_SHARE, (index) =>
-            this.recomputer.recompute(index, this.keys!),
-          )
-        : new DepthFirstFrontier()
+    this.modelBytesBefore = model.tables?.countBytes() ?? 0
+    this.frontier = order === 'breadth' ? this.createBreadthFirstFrontier() : new DepthFirstFrontier()
     this.mostDepth = depth
     this.mostStates = states
     this.depths = order === 'depth' && depth !== Infinity ? new GrowableInt32Array() : undefined
@@ -102,6 +100,15 @@ export class Explorer<State, Action> {
     )
     this.always = properties.filter(({ kind }) => kind === 'always')
     this.sometimes = properties.filter(({ kind }) => kind === 'sometimes')
+  }
+
+  private createBreadthFirstFrontier(): Frontier<State> {
+    const { tables } = this
+    // Restoring a state from its key is so cheap that none is kept.
+    if (tables) return new BreadthFirstFrontier(0, (index) => tables.restore(this.keys!.at(index)))
+    return new BreadthFirstFrontier(this.mostBytes * FRONTIER_SHARE, (index) =>
+      this.recomputer.recompute(index, this.keys!),
+    )
   }
 
   /** Whether the model's `key` function has returned the same key for two states with different contents. */
@@ -171,13 +178,13 @@ export class Explorer<State, Action> {
   }
 
   private get isMemoryFull(): boolean {
-    const ofModel = (this.model.memory?.countTables() ?? 0) - this.modelBytesBefore
+    const ofModel = (this.model.tables?.countBytes() ?? 0) - this.modelBytesBefore
     const ofStates = this.frontier.bytes + this.foundBytes + this.recomputer.bytes + (this.sample?.bytes ?? 0)
     return this.tableBytes + ofModel + ofStates > this.mostBytes
   }
 
   private measure(state: State, key: StateKey): number {
-    return FRONTIER_ENTRY_BYTES + (this.model.memory?.countState(state) ?? this.sizes.estimate(state, key))
+    return FRONTIER_ENTRY_BYTES + (this.tables?.countState(state) ?? this.sizes.estimate(state, key))
   }
 
   private listGaps(unreached: readonly string[]): Gap[] {

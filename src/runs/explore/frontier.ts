@@ -21,6 +21,9 @@ export interface Frontier<State> {
   next(): Pick<FrontierEntry<State>, 'state' | 'index' | 'depth'> | undefined
 }
 
+/** A dropped state still counts with this share of its size. Otherwise a model with large states and short keys would run for hours. */
+const DROPPED_SHARE = 1 / 16
+
 /**
  * Explores the oldest state first, which is the nearest to an initial state. Most of the known states may be waiting, so beyond a limit it
  * keeps only their indexes, and has them computed again when their turn comes.
@@ -30,8 +33,9 @@ export class BreadthFirstFrontier<State> implements Frontier<State> {
   private older: FrontierEntry<State>[] = []
   private newer: FrontierEntry<State>[] = []
   private keptBytes = 0
-  /** The index and the depth of each dropped state. */
+  /** The index, the depth and the counted bytes of each dropped state. */
   private readonly dropped = new GrowableInt32Array()
+  private droppedBytes = 0
   private droppedCount = 0
   private restoredCount = 0
 
@@ -45,7 +49,7 @@ export class BreadthFirstFrontier<State> implements Frontier<State> {
   }
 
   get bytes(): number {
-    return this.keptBytes + this.dropped.bytes
+    return this.keptBytes + this.droppedBytes + this.dropped.bytes
   }
 
   add(found: readonly FrontierEntry<State>[]): void {
@@ -55,8 +59,12 @@ export class BreadthFirstFrontier<State> implements Frontier<State> {
         this.newer.push(entry)
         this.keptBytes += entry.bytes
       } else {
-        this.dropped.set(2 * this.droppedCount, entry.index)
-        this.dropped.set(2 * this.droppedCount++ + 1, entry.depth)
+        const at = 3 * this.droppedCount++
+        const bytes = Math.floor(entry.bytes * DROPPED_SHARE)
+        this.dropped.set(at, entry.index)
+        this.dropped.set(at + 1, entry.depth)
+        this.dropped.set(at + 2, bytes)
+        this.droppedBytes += bytes
       }
     }
   }
@@ -65,7 +73,8 @@ export class BreadthFirstFrontier<State> implements Frontier<State> {
     if (this.older.length === 0) [this.older, this.newer] = [this.newer.reverse(), this.older]
     const entry = this.older.at(-1)
     if (this.restoredCount < (entry?.droppedBefore ?? this.droppedCount)) {
-      const at = 2 * this.restoredCount++
+      const at = 3 * this.restoredCount++
+      this.droppedBytes -= this.dropped.get(at + 2)
       const index = this.dropped.get(at)
       return { state: this.recompute(index), index, depth: this.dropped.get(at + 1) }
     }

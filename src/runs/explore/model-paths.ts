@@ -1,4 +1,4 @@
-import type { Counterexample, Model, StateKey, Step } from './model.js'
+import type { Counterexample, Model, ModelTables, StateKey, Step } from './model.js'
 import { type GrowableInt32Array, type StateKeyTable } from './state-tables.js'
 
 /** Returns the string or number that identifies an action: the model's `actionKey`, or else the action itself or its JSON. */
@@ -101,18 +101,27 @@ export class StateRecomputer<State, Action> {
   }
 }
 
+/** Returns the tables of a model, unless its states or keys may differ from those that the tables know. */
+export function getMatchingTables<State>(model: Model<State, any>): ModelTables<State> | undefined {
+  const { tables } = model
+  return tables?.key === model.key && tables.successors === model.successors ? tables : undefined
+}
+
 /** Returns the model with other initial states. */
 export function replaceInitialStates<State, Action>(
   model: Model<State, Action>,
   initial: readonly State[],
 ): Model<State, Action> {
+  const tables = getMatchingTables(model)
+  const successors: Model<State, Action>['successors'] = (state, visit) => model.successors(state, visit)
+  const key = (state: State): StateKey => model.key(state)
   return {
     name: model.name,
     properties: model.properties,
     initial: () => initial,
-    ...(model.memory && { memory: model.memory }),
-    successors: (state, visit) => model.successors(state, visit),
-    key: (state) => model.key(state),
+    successors,
+    key,
+    ...(tables && { tables: { ...tables, key, successors } }),
     within: (state) => model.within?.(state) !== false,
     describeAction: (action) => model.describeAction(action),
     describeState: (state) => model.describeState(state),

@@ -52,12 +52,23 @@ export interface Model<State, Action = unknown> {
   readonly untested?: readonly string[]
   /** Returns what the exploration so far has not tested. Default: the fields that the properties read, but no state has. @internal */
   listGaps?(): readonly Gap[]
-  /** Counts the bytes of a model whose states share parts from its own tables. Default: the states are measured. @internal */
-  readonly memory?: { countTables(): number; countState(state: State): number }
+  /** Present if the states consist of parts that the model stores itself. @internal */
+  readonly tables?: ModelTables<State>
   /** Describes an action on one line. */
   describeAction(action: Action): string
   /** Describes a state on a few short lines. */
   describeState(state: State): readonly string[]
+}
+
+/** The tables in which a model stores the parts of its states. @internal */
+export interface ModelTables<State> {
+  /** The model's functions for which `countState` and `restore` hold. A copy of the model may have others. */
+  readonly key: unknown
+  readonly successors: unknown
+  countBytes(): number
+  /** Returns the bytes of a state without its parts. */
+  countState(state: State): number
+  restore(key: StateKey): State
 }
 
 /** One step of a path: the action, and the state after it. @public */

@@ -240,7 +240,7 @@ describe('the memory budget of explore()', () => {
 
   it('computes waiting states again if they do not fit, with the same result', () => {
     const model = createWords(100, 6)
-    const result = explore(model, { memory: 0.12, stopAt: 'never' })
+    const result = explore(model, { memory: 0.25, stopAt: 'never' })
     expect(result).toMatchObject({ states: 1093, endedBy: 'exhausted' })
     expect(result).toEqual(explore(model, { stopAt: 'never' }))
   })
@@ -279,4 +279,20 @@ describe('the memory budget of explore()', () => {
   it('rejects a budget that is no positive number', () => {
     expect(() => explore(counting, { memory: 0 })).toThrow(/memory must be a positive number of MB/)
   })
+})
+
+it('explores a copy of a world model with other keys like the original', () => {
+  class Greeter {
+    heard = 0
+    constructor(private readonly env: { send(to: string, message: unknown): void }) {}
+    start(): void {
+      this.env.send('n1', 'hello')
+    }
+    receive(): void {
+      this.heard++
+    }
+  }
+  const model = worldModel({ name: 'greeters', servers: { count: 3, process: Greeter }, properties: [] })
+  expect(explore({ ...model, key: (state) => `own ${model.key(state)}` }).states).toBe(8)
+  expect(explore(model).states).toBe(8)
 })

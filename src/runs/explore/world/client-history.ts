@@ -67,6 +67,7 @@ const HISTORY_BYTES = 1000
 /** Interns client histories, so that equal histories share one object and index. */
 export class ClientHistories {
   readonly none: ClientHistory
+  readonly all: ClientHistory[] = []
   private readonly known = new Map<string, ClientHistory>()
 
   constructor(
@@ -112,6 +113,7 @@ export class ClientHistories {
     if (history === undefined) {
       history = new ClientHistory(this.known.size, this.clients, operations, this.isOperatorCommand)
       this.known.set(key, history)
+      this.all.push(history)
       this.keys.countEntry(key, HISTORY_BYTES)
     }
     return history

@@ -10,6 +10,7 @@ import { MAP_ENTRY_BYTES } from '../../../checks/check/memory-budget.js'
 /** Interns the values of the ghost (history) variables. */
 export class GhostVariableTable {
   readonly initial: InternedGhostVariables
+  readonly all: InternedGhostVariables[] = []
   private readonly known = new Map<string, InternedGhostVariables>()
   private readonly next = new Map<string, InternedGhostVariables>()
 
@@ -54,6 +55,7 @@ export class GhostVariableTable {
     let remembered = this.known.get(key)
     if (remembered === undefined) {
       this.known.set(key, (remembered = { index: this.known.size, value }))
+      this.all.push(remembered)
       this.keys.countEntry(key, 4 * MAP_ENTRY_BYTES)
     }
     return remembered

@@ -42,6 +42,7 @@ const OUTCOME_BYTES = 500
 
 /** Runs handlers once for each combination of a node's state and an event. */
 export class NodeTransitions {
+  readonly all: LocalState[] = []
   private readonly known = new Map<string, LocalState>()
   /** For the first states of each node, the events since its start. */
   private readonly paths = new Map<LocalState, readonly Transition[]>()
@@ -272,6 +273,7 @@ export class NodeTransitions {
     if (local === undefined) {
       local = new LocalState(this.known.size, content)
       this.known.set(key, local)
+      this.all.push(local)
       keys.countEntry(key, LOCAL_STATE_BYTES)
     }
     return local

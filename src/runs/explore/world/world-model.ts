@@ -62,6 +62,7 @@ export function worldModel(options: WorldModelOptions): WorldModel {
   }
   let parts = partsOf(false)
   const { within, untested } = options
+  const successors: WorldModel['successors'] = (state, visit) => parts.successors.visit(state, visit)
   const fields = new UnknownFields('process')
   return {
     name: options.name,
@@ -84,7 +85,7 @@ export function worldModel(options: WorldModelOptions): WorldModel {
       }),
     ],
     initial: () => parts.successors.initial(),
-    successors: (state, visit) => parts.successors.visit(state, visit),
+    successors,
     key: encodeStateKey,
     actionKey: encodeActionKey,
     independent: (one, other) => parts.independence.holds(one, other),
@@ -96,9 +97,12 @@ export function worldModel(options: WorldModelOptions): WorldModel {
       if (isTooCoarse) parts = partsOf(true)
       return isTooCoarse
     },
-    memory: {
-      countTables: () => parts.space.keys.storedBytes,
+    tables: {
+      key: encodeStateKey,
+      successors,
+      countBytes: () => parts.space.keys.storedBytes,
       countState: ({ nodes, flight }) => STATE_BYTES + 8 * (nodes.length + flight.length),
+      restore: (key) => parts.space.restore(key as string, budgets.nothingSpent.length),
     },
     ...(untested && { untested }),
     listGaps: () => [...budgets.listGaps(), ...fields.listGaps()],

@@ -15,7 +15,7 @@ import { MessageTable } from './messages.js'
 import { IterationOrderDetector } from './order-sensitivity.js'
 import { Snapshots } from './snapshots.js'
 import { StateView } from './state-view.js'
-import type { WorldNode, WorldState, WorldView } from './world-state.js'
+import { decodeStateKey, type WorldNode, type WorldState, type WorldView } from './world-state.js'
 import { findOperatorCommandTest } from '../../../checks/history/command-marks.js'
 
 /** Holds the nodes of a model, and the tables that intern the components of its states: node states, messages, histories and ghost values. */
@@ -73,6 +73,19 @@ export class WorldStateTables {
     if (this.lastViews?.state !== state)
       this.lastViews = { state, views: [new StateView(this, state, false), new StateView(this, state, true)] }
     return this.lastViews.views[Number(isMirrored)]
+  }
+
+  /** Returns the state that has a key. @param counters - the length of `WorldState.spent` */
+  restore(key: string, counters: number): WorldState {
+    const numbers = decodeStateKey(key)
+    const { length } = this.sites
+    return {
+      nodes: this.sites.map((_, node) => this.steps.all[numbers[node]]),
+      flight: numbers.slice(length + 2 + counters),
+      history: this.histories.all[numbers[length]],
+      ghosts: this.ghosts.all[numbers[length + 1]],
+      spent: numbers.slice(length + 2, length + 2 + counters),
+    }
   }
 
   /** Evaluates a property in a state. Also checks whether reversing the state's iteration order changes the result. */

@@ -111,6 +111,16 @@ export function encodeStateKey({ nodes, flight, history, ghosts, spent }: WorldS
   return String.fromCharCode(...letters)
 }
 
+/** Returns the numbers in a key of {@link encodeStateKey}. */
+export function decodeStateKey(key: string): number[] {
+  const numbers: number[] = []
+  for (let at = 0; at < key.length; at++) {
+    const letter = key.charCodeAt(at)
+    numbers.push(letter < LARGE_NUMBER_MARKER ? letter : (key.charCodeAt(++at) << 16) | key.charCodeAt(++at))
+  }
+  return numbers
+}
+
 function appendNumber(letters: number[], number: number): void {
   if (number < LARGE_NUMBER_MARKER) letters.push(number)
   else letters.push(LARGE_NUMBER_MARKER, number >>> 16, number & 0xffff)
