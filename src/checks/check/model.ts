@@ -72,6 +72,9 @@ export interface Model<S = any, I = any, O = any> {
    */
   readonly proven?: unknown
 
+  /** The memory of each state, if it is fixed. Default: states are measured. @internal */
+  readonly stateBytes?: number
+
   /** Formats an operation for reports, such as `put x = 3`. By default, the fields of its input and its output are printed. */
   describe?(input: I, output: O | undefined): string
 }

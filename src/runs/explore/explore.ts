@@ -61,12 +61,8 @@ export function* exploring<State, Action>(
   model: Model<State, Action>,
   options: ExploreOptions = {},
 ): Generator<ExplorationProgress, Exploration<State, Action>, void> {
-  let explorer: Explorer<State, Action> | undefined = new Explorer(model, options)
-  const first = yield* exploreInBatches(model, explorer, options)
+  const { first, hasMerged } = yield* exploreFirst(model, options)
   if (first.violations.length > 0 || first.endedBy === 'interrupted') return first
-  const { hasMerged } = explorer
-  // Frees the memory for the second exploration.
-  explorer = undefined
   if (model.refine?.()) return yield* exploreInBatches(model, new Explorer(model, options), options)
   if (!hasMerged) return first
   // The model's `key` gave different states the same key, so explore again and compare full contents. The key may omit fields on purpose,
@@ -75,6 +71,16 @@ export function* exploring<State, Action>(
   const exact = { ...options, states, order: 'breadth', symmetry: false, reduction: false } as const
   const second = yield* exploreInBatches(model, new Explorer(keyByContents(model), exact), options)
   return second.violations.length > 0 ? second : first
+}
+
+/** Runs the first exploration. Its memory is free after the return, so that a second one fits the same budget. */
+function* exploreFirst<State, Action>(
+  model: Model<State, Action>,
+  options: ExploreOptions,
+): Generator<ExplorationProgress, { first: Exploration<State, Action>; hasMerged: boolean }, void> {
+  const explorer = new Explorer(model, options)
+  const first = yield* exploreInBatches(model, explorer, options)
+  return { first, hasMerged: explorer.hasMerged }
 }
 
 function* exploreInBatches<State, Action>(

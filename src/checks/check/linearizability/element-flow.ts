@@ -6,7 +6,7 @@ const MAX_DEPTH = 4
 
 /**
  * The flow of data in a history, found without the model. An *element* is a string or number that one operation passes in, and that
- * others may return. An input field carries elements if all operations of one kind have different values in it, and a response has one.
+ * other operations may return. An input field carries elements if all operations of one kind have different values in it, and a response contains such a value.
  */
 export class ElementFlow {
   /** The element that each operation passes in. */

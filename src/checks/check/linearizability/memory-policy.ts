@@ -1,7 +1,10 @@
 import { MEGABYTE } from '../memory-budget.js'
 
-/** The memory with which a search begins. It gets more only if it stops making progress. */
+/** The memory with which a search begins. It gets more if it stops making progress, or if its states are small. */
 const INITIAL_LIMIT_BYTES = 32 * MEGABYTE
+
+/** Below this, computing states again costs more than their memory is worth. */
+const MIN_BYTES_PER_STEP_TO_FORGET_EARLY = 4096
 
 /** A search makes progress if it needs at most this many steps for each operation that it gains, or rules out. */
 const MAX_STEPS_PER_OPERATION = 256
@@ -39,9 +42,10 @@ export class MemoryPolicy {
   /** Called when the search uses more than `limit`. */
   decide(steps: number): 'continue' | 'forget' | 'stop' {
     const hasProgress = this.gained * MAX_STEPS_PER_OPERATION > steps - this.stepsBefore
+    const isSmall = this.limit < MIN_BYTES_PER_STEP_TO_FORGET_EARLY * (steps - this.stepsBefore)
     this.gained = 0
     this.stepsBefore = steps
-    if (!hasProgress && this.limit < this.budget) {
+    if ((isSmall || !hasProgress) && this.limit < this.budget) {
       this.limit = Math.min(this.budget, 2 * this.limit)
       return 'continue'
     }

@@ -225,7 +225,10 @@ export function searchPendingRemovals(
     steps += decision.steps + 1 + (placed.length >>> 4)
     if (decision.verdict !== 'violation') return decision
     const conflict = new Set(decision.conflict)
-    return Int32Array.from(placed.keys()).filter((i) => !placed[i].take && conflict.has(placed[i].put))
+    const suspects: number[] = []
+    for (let i = 0; i < placed.length; i++)
+      if (!placed[i].take && conflict.has(placed[i].put)) suspects.push(i)
+    return Int32Array.from(suspects)
   }
   const attempt = (): Decision | 'violation' | undefined => {
     const suspects = findSuspects()

@@ -51,14 +51,16 @@ export function findSimilarModel(flow: ElementFlow, model: Model): SimilarModel 
     takes.map(({ operation }) => accepts(elements, operation)),
   )
   const found = COLLECTIONS.get(pattern.join())
-  // A read of a register or a map also returns one element, but leaves it in place.
-  if (!found || !isRemoval(model, insertions.get(first.elements[0])!, first.operation)) return undefined
+  if (!found) return undefined
+  const kinds = new Set<string>()
+  for (const { operation, elements } of responses) {
+    const kind = flow.kindOf(operation.input)
+    if (elements.length === 0 || kinds.has(kind)) continue
+    // A read of a map, or a peek, also returns one element, but leaves it in place.
+    if (!isRemoval(model, insertions.get(elements[0])!, operation)) return undefined
+    kinds.add(kind)
+  }
   const [name, create, put, take] = found
-  const kinds = new Set(
-    responses.flatMap(({ operation, elements }) =>
-      elements.length > 0 ? [flow.kindOf(operation.input)] : [],
-    ),
-  )
   return translate(flow, name, create(), put, (operation) =>
     kinds.has(flow.kindOf(operation.input))
       ? { input: { f: take }, output: flow.returned.get(operation)?.[0] ?? null }

@@ -113,7 +113,8 @@ export class TransitionCache {
       const isHashed = this.prefixes !== undefined && typeof state === 'string'
       number = isHashed ? this.numberString(state, extendHash(0, state)) : this.numberApart(state)
       this.numbers.set(key, number)
-      this.count(number, this.estimator.estimate(state, key) + (key === state ? 0 : measurePrimitive(key)))
+      const bytes = this.model.stateBytes ?? this.estimator.estimate(state, key)
+      this.count(number, bytes + (key === state ? 0 : measurePrimitive(key)))
     }
     return number
   }

@@ -22,6 +22,7 @@ export function linkLogStates(model: Model, operations: readonly Operation[]): M
   let states = 0
   const linked: Model<LinkedLog, LogInput, unknown> = {
     name: model.name,
+    stateBytes: 64,
     init: () => ({ id: 0, length: 0 }),
     step(log, input, output) {
       if (input.f === 'read')
