@@ -17,6 +17,9 @@ import { WorldStateTables } from './world-space.js'
 import { DefinitionSite } from '../../../checks/check/definition-site.js'
 import { UnknownFields } from '../unknown-fields.js'
 
+/** The memory of a state and its arrays, without their items. */
+const STATE_BYTES = 240
+
 /** A model whose transitions are computed by running real process code. Pass it to `explore`. @public */
 export interface WorldModel extends Model<WorldState, WorldAction> {
   /** The number of distinct per-node states and of distinct messages found so far. */
@@ -59,6 +62,7 @@ export function worldModel(options: WorldModelOptions): WorldModel {
   }
   let parts = partsOf(false)
   const { within, untested } = options
+  const successors: WorldModel['successors'] = (state, visit) => parts.successors.visit(state, visit)
   const fields = new UnknownFields('process')
   return {
     name: options.name,
@@ -81,7 +85,7 @@ export function worldModel(options: WorldModelOptions): WorldModel {
       }),
     ],
     initial: () => parts.successors.initial(),
-    successors: (state, visit) => parts.successors.visit(state, visit),
+    successors,
     key: encodeStateKey,
     actionKey: encodeActionKey,
     independent: (one, other) => parts.independence.holds(one, other),
@@ -92,6 +96,13 @@ export function worldModel(options: WorldModelOptions): WorldModel {
       const isTooCoarse = parts.space.keys.hasMerged && parts.space.mirror.orderMatters
       if (isTooCoarse) parts = partsOf(true)
       return isTooCoarse
+    },
+    tables: {
+      key: encodeStateKey,
+      successors,
+      countBytes: () => parts.space.keys.storedBytes,
+      countState: ({ nodes, flight }) => STATE_BYTES + 8 * (nodes.length + flight.length),
+      restore: (key) => parts.space.restore(key as string, budgets.nothingSpent.length),
     },
     ...(untested && { untested }),
     listGaps: () => [...budgets.listGaps(), ...fields.listGaps()],
