@@ -88,7 +88,7 @@ describe.skipIf(installed === undefined)('the page of a failure', () => {
   afterAll(() => browser?.close())
 
   it('leads from a wrong value back to its line, and shows source text as text', async () => {
-    expect(await title()).toMatch(/buyer receives quote from shop$/)
+    expect(await title()).toMatch(/buyer receives quote\(amount 110\) from shop$/)
     expect(await page.innerText('#step .effects')).toContain('{amount: 110}')
     expect(await page.innerText('#step .differs')).toMatch(/offers\s+0 → 1/)
     expect(await lines('assignment')).toEqual([])
@@ -132,7 +132,7 @@ describe.skipIf(installed === undefined)('the page of a failure', () => {
     await page.keyboard.press('ArrowUp')
     expect(await title()).toBe('5000 ms · shop timer quote')
     await page.keyboard.press('ArrowDown')
-    expect(await title()).toMatch(/buyer receives quote from shop$/)
+    expect(await title()).toMatch(/buyer receives quote\(amount 110\) from shop$/)
 
     const count = await rows.count()
     await page.getByLabel('Filter steps').fill('SHOP discount')
@@ -140,7 +140,7 @@ describe.skipIf(installed === undefined)('the page of a failure', () => {
       (texts: string[]) => texts.length > 0 && texts.every((text) => text.includes('discount')),
     )
     await page.keyboard.press('ArrowUp')
-    expect(await title()).toMatch(/shop receives discount from buyer$/)
+    expect(await title()).toMatch(/shop receives discount\(amount 10\) from buyer$/)
     await page.getByLabel('Filter steps').fill('no such text')
     expect(await page.getByRole('status').innerText()).toBe(`0 of ${count} rows match.`)
     await page.getByLabel('Filter steps').fill('')

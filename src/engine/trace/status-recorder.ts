@@ -30,10 +30,14 @@ export class StatusRecorder {
         ? []
         : [[name, formatViewValue(value)] as const],
     )
-    const key = JSON.stringify([role, term, decision, texts])
+    const entries =
+      Object.values(values)
+        .find(isLogEntryList)
+        ?.filter(({ index }) => index !== undefined) ?? []
+    const key = JSON.stringify([role, term, decision, texts, entries.at(-1)?.index])
     if (this.last.get(node) === key) return
     this.last.set(node, key)
-    this.statuses.push({ position, node, role, term, decision, values: Object.fromEntries(texts) })
+    this.statuses.push({ position, node, role, term, decision, entries, values: Object.fromEntries(texts) })
   }
 }
 

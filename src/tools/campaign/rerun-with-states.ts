@@ -17,7 +17,7 @@ export interface ScenarioAndMutant {
 
 /** Runs with up to this many events record every node state for the HTML report. Longer runs record only those near the time of interest. */
 const MAX_EVENTS_WITH_ALL_STATES = 20_000
-/** The maximum event count for which a failure's whole trace is stored. An explanation never considers more events. */
+/** The maximum event count for which the whole trace is stored. An explanation or a figure never considers more events. */
 const MAX_EVENTS_WITH_FULL_TRACE = 100_000
 
 /** Runs a plan again, with the trace and the states of nodes that a report shows. */
@@ -46,7 +46,7 @@ export async function rerunWithStates(
   const traceAround = [...momentsOf(first, around), ...(fails ? momentsOf(first) : [])]
   const kept = {
     states: focusOf(first, around),
-    ...(!(fails && first.events <= MAX_EVENTS_WITH_FULL_TRACE) && { traceAround }),
+    ...(first.events > MAX_EVENTS_WITH_FULL_TRACE && { traceAround }),
   }
   return run(scenario, { ...options, ...kept, trace: true })
 }

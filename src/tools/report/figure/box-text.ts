@@ -23,6 +23,10 @@ const MAX_KEY_CHANGE_LENGTH = 48
 /** The notes of policies that their messages show anyway. */
 const ROUTINE_NOTE = / (?:admits a call|gets a success|(?:gives|frees) a place)$/
 
+/** Returns whether a field holds a deadline or a timeout with a random part. */
+const isRandomTime = (path: string, value: unknown): boolean =>
+  typeof value === 'number' && !Number.isInteger(value) && /deadline|time|expir|At$/i.test(path)
+
 /** The arrows at a step. */
 export interface Surroundings {
   /** Whether an arrow ends at the step. */
@@ -53,14 +57,15 @@ export class BoxWriter {
   describe(step: TraceStep, around: Surroundings): Line[] {
     const { event, ends } = step
     if (event.kind === 'fault') return this.describeFault(step)
-    if (isFirstStart(step) && !this.scene.violating.has(step)) return []
+    const isListed = this.scene.explanation?.shown.includes(step) === true
+    if (isFirstStart(step) && !isListed && !this.scene.violating.has(step)) return []
     const status = this.scene.statuses.get(step)
     const isOperation = event.kind === 'invoke' || ends !== undefined
     const strong = isOperation
       ? this.describeOperation(step, around)
       : [status?.isMinor ? undefined : status?.role, status?.decision]
     const detail = isOperation && !this.scene.run.devices.has(event.node) ? '' : this.describeChange(step)
-    const hasContent = around.hasDeparture || detail !== '' || strong.some(Boolean)
+    const hasContent = around.hasDeparture || detail !== '' || strong.some(Boolean) || isListed
     return [
       this.describeTrigger(step, around, hasContent),
       { text: detail },
@@ -122,11 +127,17 @@ export class BoxWriter {
       (event) => run.policyNotes.textOf(event)?.split(' · ')[0] || [],
     )
     if (events.length > 0) return events.findLast((text) => transition || !ROUTINE_NOTE.test(text)) ?? ''
+    const log = this.scene.logChanges.get(step) ?? ''
+    // Of a failure, the usual progress of a log is clear from the messages.
+    const logText =
+      this.scene.explanation && !/^(?:replaces|removes|log (?:shrinks|is))/.test(log) && step.received
+        ? ''
+        : log
     if (this.withViews.has(step.event.node))
-      return this.isExplaining(step) && !statuses.get(step)?.decision ? this.describeView(step) : ''
+      return this.isExplaining(step) && !statuses.get(step)?.decision ? this.describeView(step) : logText
     const note = hasRoles ? undefined : step.results.findLast(({ kind }) => kind === 'note')
     const { kind, data } = Object(note?.payload) as { readonly kind: string; readonly data?: unknown }
-    return this.describeFields(step) || (note ? formatLabel(kind, data, trace.nodeIds()) : '')
+    return this.describeFields(step) || logText || (note ? formatLabel(kind, data, trace.nodeIds()) : '')
   }
 
   /** Returns whether the change of a step helps to explain the violation: the violation names it, it loses data, or the plan names its message. */
@@ -158,7 +169,9 @@ export class BoxWriter {
     const { run, texts, statuses, hasRoles, explanation } = this.scene
     const [role, term] = statuses.get(step)?.role?.split(', ') ?? []
     const changes = step.changes.filter(
-      ({ path, to }) => role === undefined || (to !== role && `${path} ${String(to)}` !== term),
+      ({ path, to }) =>
+        (role === undefined || (to !== role && `${path} ${String(to)}` !== term)) &&
+        (!isRandomTime(path, to) || this.scene.violating.has(step)),
     )
     const effects = texts
       .listEffects({ ...step, changes, sent: [], results: [] })

@@ -1,4 +1,5 @@
 /** Turns the chosen steps of a run into the rows, arrows and lanes of a figure. */
+import type { TraceEvent } from '../../../engine/trace/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import { describeCycle } from '../causes/cycle.js'
 import type { Message, TraceStep } from '../causes/steps.js'
@@ -14,7 +15,7 @@ import { describeLanes, findWalls } from './lanes.js'
 import { createInstanceMarker } from './message-label.js'
 import type { FigureOptions } from './options.js'
 import { findRepetitions } from './repetitions.js'
-import { createScene, getLane, getLife, getSource, type Scene } from './scene.js'
+import { createScene, type FaultPayload, getLane, getLife, getSource, type Scene } from './scene.js'
 import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
 
 /** A server without any step keeps its lane if there are at most this many servers, because it counts for a majority. */
@@ -29,17 +30,24 @@ export function buildFigure(result: RunResult, options: FigureOptions): Figure {
   const choice = chooseSteps(scene, options, repetitions)
   const messages = listMessages(scene, choice)
   const rowOf = buildStepRows(scene, choice, messages, repetitions)
-  const departures = buildDepartureRows(messages, rowOf)
+  const departures = buildDepartureRows(messages, rowOf, scene)
   const mark = createInstanceMarker(options.label ? [] : messages)
   const arrows = messages.map((message) => {
-    const arrow = toArrow(message, scene, rowOf, departures.get(message.sending?.id))
+    const arrow = toArrow(message, scene, rowOf, departures.get(findSending(message, scene)?.id))
     // The layout must measure the text that is shown.
     return { ...arrow, text: concealSecrets(mark(message, arrow.text)) }
   })
   const losses = arrows.flatMap(({ isLost, end }) => (isLost ? end! : []))
-  const rows = [...listHeadings(scene, rowOf), ...rowOf.values(), ...departures.values(), ...losses].sort(
-    (a, b) => a.event.id - b.event.id,
+  const dots = scene.steps.flatMap((step) =>
+    choice.dots.has(step) ? { event: step.event, node: getLane(step), lines: [] } : [],
   )
+  const rows = [
+    ...listHeadings(scene, rowOf),
+    ...rowOf.values(),
+    ...dots,
+    ...departures.values(),
+    ...losses,
+  ].sort((a, b) => a.event.id - b.event.id)
   const used = new Set([...rows.map(({ node }) => node), ...arrows.flatMap(({ from, to }) => [from, to])])
   const { serverIds } = scene.run
   const keepsIdle = serverIds.size <= MAX_IDLE_SERVERS && scene.run.hosts.size === 0
@@ -76,8 +84,13 @@ function listMessages(scene: Scene, { steps, isComplete }: Choice): Message[] {
       const isUnderWay = scene.end !== 'violation' && (one.arrival?.id ?? Infinity) > last
       return isUnderWay || (!sent.some(isDrawn) && (isBeginning || one.to !== event.peer))
     }
+    const stubs = sent.filter((one) => !isDrawn(one) && one.arrival?.kind !== 'drop' && hasStub(one))
+    // Stubs lie on top of each other, so the copies of a broadcast can have only one text.
+    const hasFirstText = (one: Message): boolean =>
+      labelOf(one) ===
+      labelOf(listOtherCopies(one).find(isDrawn) ?? stubs.find(({ name }) => name === one.name)!)
     const undrawn = sent.filter(
-      (one) => !isDrawn(one) && (isLoss(one) || (one.arrival?.kind !== 'drop' && hasStub(one))),
+      (one) => !isDrawn(one) && (isLoss(one) || (stubs.includes(one) && (isComplete || hasFirstText(one)))),
     )
     const arriving = received && (steps.has(received.sender!) || isFromAbove) ? [received] : []
     return [...arriving, ...undrawn.slice(0, isComplete ? undefined : MAX_COPIES)].filter(
@@ -94,6 +107,7 @@ function buildStepRows(
 ): Map<TraceStep | undefined, Row> {
   const writer = new BoxWriter(scene)
   const arrivals = new Set(messages)
+  const listed = new Set(scene.explanation?.shown)
   const senders = new Set(
     messages.flatMap(({ sender }) => (sender ? [sender, findHandlerStart(sender)] : [])),
   )
@@ -102,7 +116,8 @@ function buildStepRows(
     const around = { hasArrival: arrivals.has(step.received!), hasDeparture: senders.has(step) }
     const lines = writer.describe(step, around)
     const isViolating = scene.violating.has(step)
-    if (lines.length === 0 && !around.hasArrival && !around.hasDeparture && !isViolating) continue
+    const hasMark = lines.length > 0 || around.hasArrival || around.hasDeparture || isViolating
+    if (!hasMark && !(listed.has(step) && getLane(step) !== undefined)) continue
     const omitted = repetitions.get(step)?.filter(([timer]) => !steps.has(timer)) ?? []
     const again: Line[] =
       omitted.length === 0 || lines.length === 0
@@ -115,22 +130,39 @@ function buildStepRows(
       lines: [...lines, ...again],
       isViolating,
       goesDown,
+      until: getLane(step) === undefined ? findFaultEnd(step, scene) : undefined,
     })
   }
   return rows
+}
+
+/** Returns the id of the event that ends a fault of the network; undefined for a step that ends one. */
+function findFaultEnd({ event }: TraceStep, { run }: Scene): number | undefined {
+  if ((event.payload as FaultPayload).ended) return undefined
+  const isEnd = ({ event: other }: TraceStep): boolean =>
+    other.kind === 'fault' && (other.payload as FaultPayload).ended === event.payload
+  return run.all.find(isEnd)?.event.id ?? Infinity
+}
+
+/** Returns the event in which a message leaves. For TCP, that is the attempt which arrives, so that no arrow runs through a partition. */
+function findSending({ sending, arrival, isOfProgram }: Message, { trace }: Scene): TraceEvent | undefined {
+  const last =
+    isOfProgram && arrival?.kind === 'deliver' && arrival.cause !== undefined && trace.get(arrival.cause)
+  return last && last.kind === 'send' && last.node === sending?.node && last.at > sending!.at ? last : sending
 }
 
 /** Returns rows for the messages that leave long after their step began, or after another step of their node, by the id of their sending. */
 function buildDepartureRows(
   messages: readonly Message[],
   rowOf: ReadonlyMap<TraceStep | undefined, Row>,
+  scene: Scene,
 ): Map<number | undefined, Row> {
   const following = new Map<Row | undefined, Row>()
   for (const own of groupBy(rowOf.values(), ({ node }) => node).values())
     for (const [i, row] of own.entries()) following.set(own[i - 1], row)
   const departures = new Map<number | undefined, Row>()
-  for (const { sending, sender } of messages) {
-    const row = rowOf.get(sender)
+  for (const message of messages) {
+    const [row, sending] = [rowOf.get(message.sender), findSending(message, scene)]
     if (!row || !sending) continue
     if (
       sending.at - row.event.at > MAX_DEPARTURE_DELAY_MS ||

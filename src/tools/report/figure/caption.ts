@@ -25,6 +25,7 @@ export function writeCaption(
       (one) => getSource(one) !== one.to && !one.isClosing && !(one.isOfProgram && one.name === 'connects'),
     ).length
   const shown = arrows.filter(({ start }) => start).length
+  const ends = new Set(arrows.flatMap(({ start, end }) => [start, end]))
   const time = (ms: number): string => formatInteger(Math.round(ms))
   const [from, to] = [time(first.at), time(last.at)]
   const period = from === to ? `At ${from}` : `${from} to ${to}`
@@ -36,6 +37,8 @@ export function writeCaption(
     cut ? 'Later steps are omitted.' : END_TEXTS[end],
     arrows.some(({ isLost }) => isLost) && 'Dashed: lost.',
     arrows.some((arrow) => !arrow.end) && 'Dotted: its arrival is not shown.',
+    rows.some((row) => row.lines.length === 0 && !row.isViolating && !ends.has(row)) &&
+      'A dot is a minor step.',
   ]
     .filter(Boolean)
     .join(' ')

@@ -10,8 +10,10 @@ import { listRound } from './repetitions.js'
 import { getLife, isFirstStart, type Scene } from './scene.js'
 import { Selection } from './selection.js'
 
-/** The default sizes, in arrows and boxes: of a failure, of the beginning of a passing run, and at most of a script or a chosen period. */
-const MAX_SIZE = { failure: 72, beginning: 50, period: 200 }
+/** The default sizes, in arrows and boxes: of a failure, of the beginning of a passing run, and at most of a chosen period and of a script. */
+const MAX_SIZE = { failure: 72, beginning: 50, period: 200, script: 1_000 }
+/** The rounds that a full figure has begun may enlarge it by this factor. */
+const ROUND_END_FACTOR = 2
 /** A period with at most this many messages is drawn completely, even if its arrows cross. */
 const MAX_UNFILTERED_MESSAGES = { failing: 12, passing: 20 }
 /** The numbers of messages that causes are followed back: from what the run is about, and from other steps. */
@@ -27,6 +29,8 @@ const STEERED_EVENTS = new Map([
 
 export interface Choice {
   readonly steps: ReadonlySet<TraceStep>
+  /** The responses in the table that arrive after their quorum. They get a dot and no arrow. */
+  readonly dots: ReadonlySet<TraceStep>
   readonly lanes: readonly string[]
   /** Whether these are all steps of the period. */
   readonly isComplete: boolean
@@ -42,23 +46,41 @@ export function chooseSteps(
   const { steps, explanation, end } = scene
   const selection = new Selection(scene)
   const page = explanation ? MAX_SIZE.failure : MAX_SIZE.beginning
-  const limit = most ?? (end === 'script' || end === 'option' ? MAX_SIZE.period : page)
+  const limit =
+    most ??
+    (explanation ? page : end === 'script' ? MAX_SIZE.script : end === 'option' ? MAX_SIZE.period : page)
   const isComplete = most === Infinity || isSmall(scene, limit)
   let cut: TraceStep | undefined
   if (isComplete) for (const step of steps) selection.add([step], { depth: 0 })
   else if (explanation) addExplainingSteps(scene, explanation, selection, limit)
   else cut = addNotableSteps(scene, selection, limit)
+  const rest = cut ? addEndsOfRounds(scene, selection, cut, ROUND_END_FACTOR * limit) : new Set()
+  const isInReach = (step: TraceStep): boolean => isBefore(step, cut) || rest.has(step)
   selection.lanes = nodes ?? orderLanes(scene, selection.messages)
   if (!isComplete) {
-    addBroadcasts(selection, cut)
-    const others = listOtherSteps(scene, selection, repetitions).filter((step) => isBefore(step, cut))
-    if (explanation === undefined) addRounds(others, selection, most ?? page)
-    else
-      for (const step of others)
-        selection.add(withResponses(step), { depth: DEPTH.other, most: limit, crossings: 2 })
-    addBroadcasts(selection, cut)
+    addBroadcasts(selection, isInReach)
+    if (explanation) addListedSteps(explanation, selection, limit, most === undefined)
+    else {
+      const others = listOtherSteps(scene, selection, repetitions).filter(isInReach)
+      const last = Math.max(-1, ...[...selection.steps.keys()].map(({ event }) => event.id))
+      addRounds(others, selection, most ?? page)
+      // The period goes on after its last notable step. The timers of a protocol with roles then only keep it alive.
+      const tail = others.filter(
+        ({ event }) => event.id > last && !(scene.hasRoles && event.kind === 'timeout'),
+      )
+      const omitted = addRounds(tail, selection, cut ? ROUND_END_FACTOR * limit : limit)
+      cut ??= omitted
+    }
+    addBroadcasts(selection, isInReach)
   }
-  return { steps: new Set(selection.steps.keys()), lanes: selection.lanes, cut, isComplete }
+  const dots = most === undefined ? explanation?.shown.filter((step) => !selection.steps.has(step)) : []
+  return {
+    steps: new Set(selection.steps.keys()),
+    dots: new Set(dots),
+    lanes: selection.lanes,
+    cut,
+    isComplete,
+  }
 }
 
 function isSmall({ steps, labelOf, explanation }: Scene, most: number): boolean {
@@ -70,9 +92,10 @@ function isSmall({ steps, labelOf, explanation }: Scene, most: number): boolean 
 const isBefore = ({ event }: TraceStep, cut: TraceStep | undefined): boolean =>
   event.id < (cut?.event.id ?? Infinity)
 
-/** Returns a function that recognises what a run is about: faults, operations, and changes of role or decision. Without roles and operations, any change counts. */
+/** Returns a function that recognises what a run is about: faults, operations, and changes of role, decision or log. Without roles and operations, any change counts. */
 function createNotableTest({
   statuses,
+  logChanges,
   violating,
   run,
   steps,
@@ -86,6 +109,7 @@ function createNotableTest({
       step.event.kind === 'operate' ||
       getLife(step) !== undefined ||
       statuses.get(step)?.isMinor === false ||
+      logChanges.has(step) ||
       (hasOnlyChanges && run.serverIds.has(step.event.node) && step.changes.length > 0))
 }
 
@@ -102,6 +126,22 @@ function addNotableSteps(scene: Scene, selection: Selection, most: number): Trac
     if (!selection.add([step], limits)) return step
   }
   return undefined
+}
+
+/** Adds the notable steps after `cut` that the selected ones lead to, so that a round ends at all its nodes. Returns all steps that they lead to. */
+function addEndsOfRounds(scene: Scene, selection: Selection, cut: TraceStep, most: number): Set<TraceStep> {
+  const isNotable = createNotableTest(scene)
+  const begun = new Set([...selection.steps.keys()])
+  const reached = new Set<TraceStep>()
+  for (const step of scene.steps) {
+    const cause = selection.dependencies.findCause(step)!
+    const follows = step.operation ? begun.has(step.operation) : begun.has(cause) || reached.has(cause)
+    if (!follows) continue
+    if (isNotable(step) && !isBefore(step, cut) && !selection.add([step], { depth: DEPTH.notable, most }))
+      break
+    reached.add(step)
+  }
+  return reached
 }
 
 /** Returns the steps whose messages or timers the calls of a story have delivered, lost or ended. Each is the last one before the next call. */
@@ -157,51 +197,63 @@ function addExplainingSteps(
   )
 }
 
-/** Adds the other receivers of each broadcast, unless their arrows cross many others. The figure then shows only that these were sent. */
-function addBroadcasts(selection: Selection, cut: TraceStep | undefined): void {
-  for (const message of [...selection.messages])
-    for (const { receiver } of listOtherCopies(message).slice(0, MAX_COPIES))
-      if (receiver && isBefore(receiver, cut)) selection.add([receiver], { depth: 1, crossings: 2 })
+/**
+ * Adds the rest of the table. A step comes with its causes while there is room and their arrows cross few others.
+ *
+ * @param needsAll - whether the steps that do not fit are added too, with at most their senders
+ */
+function addListedSteps(
+  { ranked, pinned, isLate }: Explanation,
+  selection: Selection,
+  most: number,
+  needsAll: boolean,
+): void {
+  const steps = ranked.filter(
+    (step) => !selection.dependencies.isSurplus(step) || pinned.has(step) || isLate(step.received!),
+  )
+  for (const step of steps) selection.add(withResponses(step), { depth: DEPTH.other, most, crossings: 2 })
+  for (const step of needsAll ? steps : [])
+    if (!selection.add([step], { depth: 1, crossings: 2 })) selection.add([step], { depth: 0 })
 }
 
-/** Returns the steps that may fill a figure: the rest of the table, or else of the period. Repetitions, set-up, surplus responses and the background traffic of databases are left out. */
+/** Adds the other receivers of each broadcast, unless their arrows cross many others. The figure then shows only that these were sent. */
+function addBroadcasts(selection: Selection, isInReach: (step: TraceStep) => boolean): void {
+  for (const message of [...selection.messages])
+    for (const { receiver } of listOtherCopies(message).slice(0, MAX_COPIES))
+      if (receiver && isInReach(receiver)) selection.add([receiver], { depth: 1, crossings: 2 })
+}
+
+/** Returns the steps that may fill the figure of a period. Repetitions, set-up, surplus responses and the background traffic of databases are left out. */
 function listOtherSteps(
-  { steps, explanation, hasRoles, run }: Scene,
+  { steps, run }: Scene,
   { dependencies }: Selection,
   repetitions: ReadonlyMap<TraceStep, TraceStep[][]>,
 ): TraceStep[] {
   const folded = new Set([...repetitions.values()].flat(2))
-  const setUp =
-    explanation?.setUp ?? findSetUpSteps(steps, (step) => !changesSomething(step) && !step.operation)
+  const setUp = findSetUpSteps(steps, (step) => !changesSomething(step) && !step.operation)
   const isRoutine = (step: TraceStep): boolean =>
     folded.has(step) ||
     setUp.has(step) ||
     dependencies.isSurplus(step) ||
     (run.servers.has(step.event.node) && !step.operation && !changesSomething(step))
-  if (explanation === undefined) return steps.filter((step) => !isRoutine(step))
-  const { ranked, pinned, isLate, isStuck, past } = explanation
-  const isNews = (step: TraceStep): boolean =>
-    hasRoles ? step.writes.length > 0 : step.received !== undefined || changesSomething(step)
-  return ranked.filter((step) => {
-    if (step.received && isLate(step.received)) return true
-    return (
-      !isRoutine(step) && (isNews(step) || pinned.has(step)) && !(isStuck && past.probes.has(step.operation!))
-    )
-  })
+  return steps.filter((step) => !isRoutine(step))
 }
 
-/** Adds the steps that begin something or continue what is drawn, if their arrows cross no others. The round of a timer comes as a whole. */
-function addRounds(steps: readonly TraceStep[], selection: Selection, most: number): void {
+/** Adds the steps that begin something or continue what is drawn, if their arrows cross no others. The round of a timer comes as a whole. Returns the first step for which there is no room. */
+function addRounds(steps: readonly TraceStep[], selection: Selection, most: number): TraceStep | undefined {
   const { dependencies } = selection
   const decided = new Set<TraceStep>()
   for (const step of steps) {
-    if (selection.size >= most) return
     if (decided.has(step) || selection.steps.has(step)) continue
+    if (selection.size >= most) return step
     const round = step.event.kind === 'timeout' ? listRound(step) : undefined
     const group = round?.filter((one) => !dependencies.isSurplus(one)) ?? withResponses(step)
     for (const one of group) decided.add(one)
-    if (isConnected(step, selection)) selection.add(group, { depth: DEPTH.other, most, crossings: 0 })
+    if (!isConnected(step, selection)) continue
+    if (selection.size + group.length > ROUND_END_FACTOR * most) return step
+    selection.add(group, { depth: DEPTH.other, crossings: 0 })
   }
+  return undefined
 }
 
 function isConnected(step: TraceStep, { dependencies, steps }: Selection): boolean {

@@ -16,6 +16,8 @@ export interface Lane {
   readonly id: string
   /** Its role at the top of the figure. */
   readonly role: string
+  /** The state that its node has there, such as `prepared`. Empty if the role says it. */
+  readonly state: readonly Line[]
   /** The times in which its node is down or paused, whether or not rows show their ends. */
   readonly outages: readonly Span[]
   /** The times in which its client waits for an operation that a row begins or ends. */
@@ -28,6 +30,8 @@ export interface Row {
   readonly node: string | undefined
   readonly lines: readonly Line[]
   readonly isViolating?: boolean
+  /** The id of the event that ends the fault of a banner. */
+  readonly until?: number | undefined
   /** Whether its node crashes, exits or is paused. */
   readonly goesDown?: boolean
 }

@@ -1,19 +1,21 @@
-/** Gives coordinates to the lanes, rows and arrows of a figure. Time runs down, and each row gets only the room that it needs. */
+/** Gives coordinates to the rows and arrows of a figure. Time runs down, and each row gets only the room that it needs. */
 import { groupBy } from '../values.js'
+import { type Columns, GUTTER, wrapBox } from './columns.js'
 import type { Arrow, Figure, Line, Row } from './figure.js'
-import { LINE_HEIGHT, measure, type Point, type Segment, VerticalIndex, wrap } from './geometry.js'
+import { LINE_HEIGHT, type Segment } from './geometry.js'
+import { CROSS_REACH, HEAD_CLEARANCE, Router, STUB } from './routes.js'
+import { TimeAxis, type TimeLabel } from './time-axis.js'
 
-/** The width of the column of times, and the height of the title and the names of the lanes. All lengths are in px. */
-export const GUTTER = 64
+/** The height of the title and the names of the lanes. All lengths are in px. */
 export const TOP = 92
-const MAX_BOX_WIDTH = 190
-const BOX_PADDING = 14
-export const MIN_LANE_GAP = 112
-/** A figure with few lanes is spread to this width, by at most `MAX_SPREAD` between two lanes. */
-const WIDTH = { least: 560, spread: 900 }
-const MAX_SPREAD = 120
-/** The least vertical distance between the two ends of an arrow. */
-const MIN_DROP = 28
+/** The least vertical distance between the two ends of an arrow, and the most that a broadcast gets to spread its arrows. */
+const MIN_DROP = 24
+const MAX_FAN_DROP = 84
+/** The distance by which an arrival may move down to keep its arrow clear of others, and the size of each move. */
+const MAX_SHIFT = 120
+const SHIFT = 3
+/** After a pause of this length, a row begins below everything earlier. */
+const MIN_PAUSE_MS = 20
 
 export interface Place {
   /** Where messages arrive. */
@@ -27,132 +29,184 @@ export interface Place {
   readonly lines: readonly Line[]
 }
 
-export interface Frame {
-  readonly x: (node: string) => number
-  readonly width: number
+export interface Frame extends Columns {
   readonly bottom: number
   readonly places: ReadonlyMap<Row, Place>
   readonly routes: ReadonlyMap<Arrow, readonly Segment[]>
+  readonly times: readonly TimeLabel[]
 }
 
-/** Returns the position of each lane. Two lanes are far enough apart for the labels of the arrows between them. */
-export function placeLanes({ lanes, arrows }: Figure): Pick<Frame, 'x' | 'width'> {
-  const indexes = new Map(lanes.map(({ id }, i) => [id, i]))
-  const gaps = lanes.slice(1).map(() => MIN_LANE_GAP)
-  const spans = arrows
-    .flatMap(({ from, to, text, end }) => {
-      const [left, right] = [indexes.get(from)!, indexes.get(to)!].sort((a, b) => a - b)
-      return end ? { left, right, width: measure(text) + 40 } : []
-    })
-    .sort((a, b) => a.right - a.left - (b.right - b.left))
-  const sum = (left: number, right: number): number => gaps.slice(left, right).reduce((a, b) => a + b, 0)
-  for (const { left, right, width } of spans) {
-    const missing = Math.max(0, width - sum(left, right))
-    for (let i = left; i < right; i++) gaps[i] += missing / (right - left)
-  }
-  const spare = (WIDTH.spread - GUTTER - MAX_BOX_WIDTH - sum(0, gaps.length)) / Math.max(1, gaps.length)
-  const spread = Math.max(0, Math.min(MAX_SPREAD, spare))
-  const xs = lanes.map((_, i) => Math.round(GUTTER + MAX_BOX_WIDTH / 2 + sum(0, i) + spread * i))
-  return {
-    x: (node) => xs[indexes.get(node)!],
-    width: Math.max(WIDTH.least, (xs.at(-1) ?? 0) + MAX_BOX_WIDTH / 2 + 12),
-  }
+/** The additional room that labels need: above the arrivals of rows, and above their departures. */
+export interface Room {
+  readonly arrivals: Map<Row | undefined, number>
+  readonly departures: Map<Row | undefined, number>
 }
 
-/** @param extra - the additional height of rows whose labels need it */
-export function placeRows(
-  { rows, arrows }: Figure,
-  { x, width }: Pick<Frame, 'x' | 'width'>,
-  extra: ReadonlyMap<Row | undefined, number>,
-): Frame {
-  const arriving = groupBy(arrows, ({ end }) => end)
-  const places = new Map<Row, Place>()
+export const getBoxHeight = (lines: readonly Line[]): number =>
+  lines.length === 0 ? 0 : lines.length * LINE_HEIGHT + 4
+
+export function placeRows(figure: Figure, columns: Columns, room: Room): Frame {
+  const placer = new RowPlacer(figure, columns, room)
+  for (const row of figure.rows) placer.place(row)
+  return placer.finish()
+}
+
+class RowPlacer {
+  private readonly places = new Map<Row, Place>()
+  private readonly arriving: ReadonlyMap<Row | undefined, Arrow[]>
+  private readonly leaving: ReadonlyMap<Row | undefined, Arrow[]>
   /** The last row with a box, and the height from which there is room again, by lane. Banners have no lane. */
-  const lastBoxes = new Map<string | undefined, Row>()
-  const free = new Map<string | undefined, number>()
+  private readonly lastBoxes = new Map<string | undefined, Row>()
+  private readonly free = new Map<string | undefined, number>()
+  private readonly router: Router
+  private readonly axis = new TimeAxis()
+  /** The height at which the messages leave that were sent before the period. */
+  private readonly start: number
+  private previous: Row | undefined
+  private y: number
+
+  constructor(
+    { lanes, arrows }: Figure,
+    private readonly columns: Columns,
+    private readonly room: Room,
+  ) {
+    this.arriving = groupBy(arrows, ({ end }) => end)
+    this.leaving = groupBy(arrows, ({ start }) => start)
+    this.router = new Router(columns.x)
+    const states = Math.max(0, ...lanes.map(({ state }) => getBoxHeight(wrapBox(state).lines)))
+    this.start = TOP + (states === 0 ? 0 : states + 4)
+    this.y = this.start + 4
+  }
+
+  place(row: Row): void {
+    const { columns, router } = this
+    const { lines, width } = wrapBox(
+      row.lines,
+      row.node === undefined ? columns.width - GUTTER - 26 : undefined,
+    )
+    const arrow = this.arriving.get(row)?.[0]
+    const least = this.findTop(row, width, arrow)
+    const y = arrow ? this.placeArrival(arrow, least) : least
+    const top = y + (arrow && width > 0 ? 8 : 0)
+    const bottom = top + getBoxHeight(lines)
+    const leaving = this.leaving.get(row) ?? []
+    const gap = width > 0 ? 5 : arrow ? HEAD_CLEARANCE + 1 : 0
+    // The responses to a broadcast leave in their order, so that they do not cross.
+    const sibling = arrow && this.followsSibling(arrow) ? this.places.get(this.previous!) : undefined
+    const out = Math.max(
+      bottom + gap + (this.room.departures.get(row) ?? 0),
+      sibling?.y === y && sibling.width > 0 === width > 0 && leaving.length > 0 ? sibling.out : 0,
+    )
+    this.places.set(row, { y, top, bottom, out, lines, width })
+    // A message that is lost at once has no time of its own.
+    if (!arrow?.isLost || row.event.at !== this.previous?.event.at)
+      this.axis.add(row.event.at, arrow || width === 0 ? y : y + 11)
+    if (width > 0) this.lastBoxes.set(row.node, row)
+    if (width > 0 && row.node !== undefined)
+      router.addBox({ x: columns.x(row.node), width, top, bottom: leaving.length > 0 ? out + 4 : bottom })
+    if (leaving.length > 0 || (width === 0 && !arrow && row.node)) router.addTail([columns.x(row.node!), out])
+    // A cross takes no room on its lane.
+    if (!arrow?.isLost) this.free.set(row.node, this.placeStubs(leaving, out) + (leaving.length > 0 ? 12 : 8))
+    this.y = y
+    this.previous = row
+  }
+
+  finish(): Frame {
+    const { columns, places, router, axis } = this
+    const bottom = Math.max(this.y, ...this.free.values()) + 20
+    return { ...columns, bottom, places, routes: router.routes, times: axis.labels }
+  }
+
+  /** Gives each kind of stub a line of its own, and returns the height at which they end. */
+  private placeStubs(leaving: readonly Arrow[], out: number): number {
+    const stubs = leaving.filter(({ end }) => !end)
+    // Beside whole arrows, a stub is steeper than they are.
+    const height = STUB.height * (stubs.length < leaving.length ? 2 : 1)
+    let y = out
+    for (const group of groupBy(stubs, ({ text }) => text).values()) {
+      for (const stub of group) this.router.add(stub, this.router.route(stub, y, y + height))
+      y += height - 8 + LINE_HEIGHT * (this.columns.labelLines.get(group[0])?.length ?? 1)
+    }
+    return y
+  }
+
+  private findDeparture({ start }: Arrow): number {
+    return this.places.get(start!)?.out ?? this.start
+  }
+
+  /** Routes an arrow, and returns the height of its arrival: the first from `least` on at which it is clear of the others. */
+  private placeArrival(arrow: Arrow, least: number): number {
+    let best = { y: least, cost: Infinity, route: [] as Segment[] }
+    for (let shift = 0; shift <= MAX_SHIFT && shift < best.cost; shift += SHIFT) {
+      const route = this.router.route(arrow, this.findDeparture(arrow), least + shift)
+      const cost = shift + this.router.rate(arrow, route)
+      if (cost < best.cost) best = { y: least + shift, cost, route }
+    }
+    this.router.add(arrow, best.route)
+    return best.y
+  }
+
+  private findTop(row: Row, width: number, arrow: Arrow | undefined): number {
+    const { y, free, previous } = this
+    const { node, event } = row
+    const isAfterPause = event.at - (previous?.event.at ?? Infinity) >= MIN_PAUSE_MS
+    const least = Math.max(
+      ...(node === undefined || isAfterPause ? [y + 12, ...free.values()] : [free.get(node) ?? 0]),
+      free.get(undefined) ?? 0,
+      this.axis.findLeast(event.at) - (arrow || width === 0 ? 0 : 11),
+      ...(width > 0 ? this.clearBoxes(row, width, arrow !== undefined) : []),
+    )
+    if (arrow === undefined) return Math.max(least, y + 10)
+    const sent = this.findDeparture(arrow) + this.findDrop(arrow) + (this.room.arrivals.get(row) ?? 0)
+    return Math.max(least, sent, y + (this.followsSibling(arrow) ? 0 : 8), ...this.passBoxes(arrow))
+  }
+
+  /** Returns whether the previous row ends a message that arrives together with an arrow. */
+  private followsSibling(arrow: Arrow): boolean {
+    const before = this.previous && this.arriving.get(this.previous)?.[0]
+    return before !== undefined && arriveTogether(arrow, before)
+  }
+
+  /** Returns the least height of an arrow. The arrows of a broadcast that arrive together must pass above each other's heads. */
+  private findDrop(arrow: Arrow): number {
+    const { x } = this.columns
+    const reachOf = ({ from, to }: Arrow): number => x(to) - x(from)
+    const fan = (this.leaving.get(arrow.start) ?? []).filter((other) => arriveTogether(arrow, other))
+    const reaches = fan.map(reachOf).sort((a, b) => a - b)
+    const clearance = HEAD_CLEARANCE + 1 + (arrow.isLost ? CROSS_REACH : 0)
+    const drops = reaches.slice(1).flatMap((b, i) => {
+      const a = reaches[i]
+      return a * b > 0 && a !== b ? (clearance * Math.max(-a, b)) / (b - a) : []
+    })
+    const longest = Math.max(...[arrow, ...fan].map((one) => Math.abs(reachOf(one))))
+    return Math.max(MIN_DROP + longest / 60, Math.min(MAX_FAN_DROP, Math.max(...drops)))
+  }
+
   /** A box must not touch a neighbour. Nor may it seem to precede an earlier one, which would change the order of operations. */
-  const clearBoxes = ({ node, event }: Row, own: number, isArrival: boolean): number[] =>
-    [...lastBoxes.values()].map((other) => {
-      const place = places.get(other)!
-      const isApart = node && other.node && Math.abs(x(node) - x(other.node)) > (own + place.width) / 2 + 4
+  private clearBoxes({ node, event }: Row, width: number, isArrival: boolean): number[] {
+    const { x } = this.columns
+    return [...this.lastBoxes.values()].map((other) => {
+      const place = this.places.get(other)!
+      const isApart = node && other.node && Math.abs(x(node) - x(other.node)) > (width + place.width) / 2 + 4
       if (!isApart || (!isArrival && other.event.at < event.at)) return place.bottom + 6
       return other.event.at + 1 < event.at ? place.y + LINE_HEIGHT : 0
     })
+  }
+
   /** An arrow must pass below the boxes of the lanes between that begin before it does. */
-  const passBoxes = ({ from, to, start }: Arrow): number[] =>
-    [...lastBoxes].map(([node, other]) => {
-      const { top, bottom } = places.get(other)!
-      const isBetween = node !== undefined && (x(node) - x(from)) * (x(node) - x(to)) < 0
-      return isBetween && top - 8 < (places.get(start!)?.out ?? TOP) ? bottom + 12 : 0
+  private passBoxes(arrow: Arrow): number[] {
+    const { x } = this.columns
+    return [...this.lastBoxes].map(([node, other]) => {
+      const { top, bottom } = this.places.get(other)!
+      const isBetween = node !== undefined && (x(node) - x(arrow.from)) * (x(node) - x(arrow.to)) < 0
+      return isBetween && top - 8 < this.findDeparture(arrow) ? bottom + 12 : 0
     })
-  const findTop = (row: Row, own: number, y: number): number => {
-    const [arrow] = arriving.get(row) ?? []
-    const lane = row.node === undefined ? Math.max(y + 12, ...free.values()) : (free.get(row.node) ?? 0)
-    const least = Math.max(
-      lane,
-      free.get(undefined) ?? 0,
-      ...(own > 0 ? clearBoxes(row, own, arrow !== undefined) : []),
-    )
-    if (arrow === undefined) return Math.max(least, y + (row.event.kind === 'invoke' ? 0 : 10))
-    const sent =
-      (places.get(arrow.start!)?.out ?? TOP) + MIN_DROP + Math.abs(x(arrow.to) - x(arrow.from)) / 60
-    return Math.max(least, sent, y + 8, ...passBoxes(arrow)) + (extra.get(row) ?? 0) / 2
   }
-  let y = TOP + 8
-  for (const row of rows) {
-    const room = (row.node === undefined ? width - GUTTER - 26 : MAX_BOX_WIDTH) - BOX_PADDING
-    const lines = row.lines.flatMap((line) =>
-      wrap(line.text, room, line.isBold).map((text) => ({ ...line, text })),
-    )
-    const own = Math.max(0, ...lines.map(({ text, isBold }) => measure(text, isBold) + BOX_PADDING))
-    y = findTop(row, own, y)
-    const top = y + (arriving.has(row) && own > 0 ? 8 : 0)
-    const bottom = top + (own === 0 ? 0 : lines.length * LINE_HEIGHT + 4)
-    const out = bottom + 6 + (extra.get(row) ?? 0)
-    places.set(row, { y, top, bottom, out, lines, width: own })
-    free.set(row.node, out + 12)
-    if (own > 0) lastBoxes.set(row.node, row)
-  }
-  const boxes = new VerticalIndex<Box>()
-  for (const [{ node }, place] of places)
-    if (node !== undefined && place.width > 0) boxes.add({ ...place, x: x(node) }, place.top, place.bottom)
-  const routes = new Map(arrows.map((arrow) => [arrow, route(arrow, x, places, boxes)]))
-  return { x, width, bottom: Math.max(y, ...free.values()) + 28, places, routes }
 }
 
-interface Box extends Place {
-  readonly x: number
-}
-
-/** Returns a straight arrow, or one that bends around boxes. It never runs upwards. */
-function route(
-  { from, to, start, end, isLost }: Arrow,
-  x: Frame['x'],
-  places: Frame['places'],
-  boxes: VerticalIndex<Box>,
-): Segment[] {
-  const side = Math.sign(x(to) - x(from))
-  let point: Point = [x(from), start ? places.get(start)!.out : TOP]
-  // A message without an arrival is a stub, and a lost one ends before its lane.
-  const finish: Point = end
-    ? [x(to) - side * (isLost ? 26 : 3), places.get(end)!.y]
-    : [x(from) + side * 26, point[1] + 22]
-  const segments: Segment[] = []
-  for (const box of end ? boxes.find(point[1], finish[1]).sort((a, b) => side * (a.x - b.x)) : []) {
-    const [near, far] = [-1, 1].map((sign) => box.x + sign * side * (box.width / 2 + 4))
-    const [x1, y1] = point
-    const yAt = (at: number): number =>
-      y1 + Math.max(0, Math.min(1, (at - x1) / (finish[0] - x1))) * (finish[1] - y1)
-    const isInSpan = side * (far - x1) > 0 && side * (finish[0] - near) > 0
-    if (!isInSpan || yAt(far) < box.top - 3 || yAt(near) > box.bottom + 3) continue
-    const corners: Point[] = [
-      [far, box.top - 8],
-      [near, box.bottom + 8],
-    ]
-    const corner = corners.find(
-      ([at, level]) => level >= y1 && level <= finish[1] && (at - x1) * (at - finish[0]) < 0,
-    )
-    if (corner) segments.push([point, (point = corner)])
-  }
-  return [...segments, [point, finish]]
-}
+/** Returns whether two messages of one step end in the same millisecond. */
+const arriveTogether = (a: Arrow, b: Arrow): boolean =>
+  a.start === b.start &&
+  a.start !== undefined &&
+  b.end !== undefined &&
+  Math.round(a.end!.event.at) === Math.round(b.end.event.at)

@@ -1,8 +1,9 @@
-/** Places the labels of arrows. No label touches another text, and each avoids the arrows of other messages. */
-import { groupBy } from '../values.js'
+/** Places the labels of arrows. No label touches another text or an arrow. */
+import { breakLabel, groupByLabel, GUTTER } from './columns.js'
 import type { Arrow, Figure } from './figure.js'
-import { type Frame, GUTTER, TOP } from './frame.js'
+import { type Frame, TOP } from './frame.js'
 import { along, isWithin, lengthOf, LINE_HEIGHT, measure, type Segment, VerticalIndex } from './geometry.js'
+import { getHead } from './routes.js'
 
 /** The cost of a label that an arrow crosses. */
 const CROSSED = 10
@@ -18,15 +19,21 @@ export interface Label {
 
 export interface Labels {
   readonly labels: readonly Label[]
-  /** The arrows whose label has no good place. */
+  /** The arrows whose label has no clear place. They get the number of a note instead. */
   readonly crowded: readonly Arrow[]
-  /** The number of labels for which there is no room. */
+  /** The texts of these labels, which stand below the figure. */
+  readonly notes: readonly string[]
+  /** The number of arrows that have no room even for a number. */
   readonly unplaced: number
 }
 
 interface Candidate {
-  readonly line: Segment
+  readonly lines: readonly Segment[]
   readonly cost: number
+}
+
+interface Placement extends Candidate {
+  readonly texts: readonly string[]
 }
 
 interface Stroke {
@@ -34,8 +41,12 @@ interface Stroke {
   readonly text: string
 }
 
-/** Places one label for each broadcast. Equal responses to it share a label if they are crowded. */
-export function placeLabels({ arrows }: Figure, frame: Frame): Labels {
+/**
+ * Places one label for each broadcast. Equal responses to it share a label if they are crowded.
+ *
+ * @param mayBreak - whether a label without a clear place may get two lines
+ */
+export function placeLabels(figure: Figure, frame: Frame, mayBreak: boolean): Labels {
   const surface = new Surface(frame)
   const span = (group: readonly Arrow[]): number =>
     Math.max(
@@ -44,35 +55,51 @@ export function placeLabels({ arrows }: Figure, frame: Frame): Labels {
       ),
     )
   // Short arrows have the fewest places, so they choose first. Stubs choose last.
-  const groups = [
-    ...groupBy(arrows, ({ start, end, text }) => `${(start ?? end)!.event.id} ${text}`).values(),
-  ]
-    .map((group) => (group.some(({ end }) => end) ? group.filter(({ end }) => end) : group))
-    .sort((a, b) => span(a) - span(b))
+  const groups = groupByLabel(figure).sort((a, b) => span(a) - span(b))
   const labels: Label[] = []
-  const crowded: Arrow[] = []
+  const crowded: Arrow[][] = []
   const answered = new Set<string>()
-  let unplaced = 0
-  for (const group of groups) {
-    const [{ request, to, text }] = group
-    const best = surface.findPlace(group)
-    const isCrowded = best === undefined || best.cost >= CROSSED
-    const key = `${request} ${to} ${text}`
-    if (isCrowded && request !== undefined && answered.has(key)) continue
-    if (isCrowded) crowded.push(group[0])
-    if (best === undefined) unplaced++
-    else {
-      labels.push({ text, line: best.line })
-      surface.take(best.line)
-      answered.add(key)
+  const take = ({ texts, lines }: Placement): void => {
+    for (const [i, line] of lines.entries()) {
+      labels.push({ text: texts[i], line })
+      surface.take(line)
     }
   }
-  return { labels, crowded, unplaced }
+  for (const group of groups) {
+    const [{ request, to, text }] = group
+    const key = `${request} ${to} ${text}`
+    const best =
+      surface.findClearPlace(group, frame.labelLines.get(group[0])!) ??
+      (mayBreak ? surface.findClearPlace(group, breakLabel(text)) : undefined)
+    if (best) {
+      take(best)
+      answered.add(key)
+    } else if (request === undefined || !answered.has(key)) crowded.push(group)
+  }
+  const notes: string[] = []
+  let unplaced = 0
+  for (const group of crowded.toSorted(
+    (a, b) => frame.routes.get(a[0])![0][0][1] - frame.routes.get(b[0])![0][0][1],
+  )) {
+    const [{ text }] = group
+    const best = surface.findPlace(group, [
+      formatNoteMark(notes.includes(text) ? notes.indexOf(text) : notes.length),
+    ])
+    if (best === undefined) unplaced++
+    else {
+      take(best)
+      if (!notes.includes(text)) notes.push(text)
+    }
+  }
+  return { labels, crowded: crowded.map(([arrow]) => arrow), notes, unplaced }
 }
+
+export const formatNoteMark = (index: number): string => `[${index + 1}]`
 
 /** The texts and arrows that a further label must avoid. */
 class Surface {
   private readonly texts = new VerticalIndex<Segment>()
+  private readonly heads = new VerticalIndex<Segment>()
   private readonly strokes = new VerticalIndex<Stroke>()
 
   constructor(private readonly frame: Frame) {
@@ -88,23 +115,33 @@ class Surface {
           [right, y],
         ])
       }
-    for (const [{ text }, route] of frame.routes)
-      for (const segment of route) this.strokes.add({ segment, text }, segment[0][1], segment[1][1])
+    for (const [arrow, route] of frame.routes) {
+      for (const segment of route)
+        this.strokes.add({ segment, text: arrow.text }, segment[0][1], segment[1][1])
+      const head = getHead(arrow, route)
+      if (arrow.end) this.heads.add(head, head[0][1], head[1][1])
+    }
   }
 
   take(line: Segment): void {
     this.texts.add(line, line[0][1], line[1][1])
   }
 
-  /** Returns the cheapest free place for the label of some arrows. */
-  findPlace(group: readonly Arrow[]): Candidate | undefined {
-    const [{ text }] = group
-    let best: Candidate | undefined
+  /** Returns the cheapest place for the lines of a label that no arrow crosses. */
+  findClearPlace(group: readonly Arrow[], texts: readonly string[]): Placement | undefined {
+    return this.findPlace(group, texts, CROSSED)
+  }
+
+  /** Returns the cheapest free place for the lines of the label of some arrows. @param most - its cost must be lower */
+  findPlace(group: readonly Arrow[], texts: readonly string[], most = Infinity): Placement | undefined {
+    const [{ text, end }] = group
+    const widths = texts.map((line) => measure(line))
+    let best: Placement | undefined
     for (const own of group.flatMap((arrow) => this.frame.routes.get(arrow)!))
-      for (const { line, cost } of listCandidates(own, measure(text), group[0].end === undefined)) {
-        const sum =
-          cost < (best?.cost ?? Infinity) ? cost + this.rate(line, { segment: own, text }) : Infinity
-        if (sum < (best?.cost ?? Infinity)) best = { line, cost: sum }
+      for (const { lines, cost } of (end ? listCandidates : listStubCandidates)(own, widths)) {
+        if (cost >= (best?.cost ?? most)) continue
+        const sum = lines.reduce((all, line) => all + this.rate(line, { segment: own, text }), cost)
+        if (sum < (best?.cost ?? most)) best = { texts, lines, cost: sum }
       }
     return best
   }
@@ -119,43 +156,71 @@ class Surface {
       this.texts.find(top - MARGIN, bottom + MARGIN).some((other) => isWithin(line, other, LINE_HEIGHT + 1))
     )
       return Infinity
+    const heads = this.heads.find(top - MARGIN, bottom + MARGIN).filter((head) => isWithin(line, head, 11.5))
     return this.strokes
       .find(top - MARGIN, bottom + MARGIN)
-      .filter(({ segment }) => segment !== own.segment && isWithin(line, segment, 16))
+      .filter(({ segment }) => segment !== own.segment && isWithin(line, segment, 14))
       .reduce(
-        (sum, { segment, text }) => sum + (isWithin(line, segment, 8) ? CROSSED : Number(text !== own.text)),
-        0,
+        (sum, { segment, text }) =>
+          sum + (isWithin(line, segment, 9) ? CROSSED : 4 * Number(text !== own.text)),
+        CROSSED * heads.length,
       )
   }
 }
 
-/** Returns the places for a text: along its arrow, or level beside an arrow that is steep. A lower cost is better. */
-function listCandidates(segment: Segment, width: number, isStub: boolean): Candidate[] {
+/** Returns the centre line of a level text. */
+const toLevelLine = (left: number, y: number, width: number): Segment => [
+  [left, y],
+  [left + width, y],
+]
+
+/** Returns the places for the lines of a stub's label: beyond its end, below it, or else on the other side of its lane. */
+function listStubCandidates([[x1, y1], [x2, y2]]: Segment, widths: readonly number[]): Candidate[] {
+  const side = Math.sign(x2 - x1)
+  return [0, -6, 6].flatMap((shift) =>
+    [
+      { edge: x2 + side * 6, y: y2, way: side, cost: 0 },
+      { edge: x1 + side * 8, y: y2 + 14, way: side, cost: 2 },
+      { edge: x1 - side * 10, y: y1 + 12, way: -side, cost: 3 },
+    ].map(({ edge, y, way, cost }) => ({
+      lines: widths.map((width, i) =>
+        toLevelLine(way > 0 ? edge : edge - width, y + shift + i * LINE_HEIGHT, width),
+      ),
+      cost: cost + Math.abs(shift) / 6,
+    })),
+  )
+}
+
+/** Returns the places for the lines of a label: along its arrow, or level beside an arrow that is steep. A lower cost is better. */
+function listCandidates(segment: Segment, widths: readonly number[]): Candidate[] {
   const [[x1, y1], [x2, y2]] = segment
   const length = lengthOf(segment)
+  const widest = Math.max(...widths)
   const [dx, dy] = [Math.abs(x2 - x1) / length, (Math.sign(x2 - x1) * (y2 - y1)) / length]
+  const height = (widths.length - 1) * LINE_HEIGHT
   return Array.from({ length: PLACES }, (_, i) => (i + 1) / (PLACES + 1)).flatMap((part) => {
     const [x, y] = along(segment, part)
     const cost = Math.abs(part - 0.45)
-    const overhang = Math.max(0, width / 2 + 10 - Math.min(part, 1 - part) * length)
-    const sloped = (above: number): Segment => [
-      [x - (dx * width) / 2 + dy * above, y - (dy * width) / 2 - dx * above],
-      [x + (dx * width) / 2 + dy * above, y + (dy * width) / 2 - dx * above],
-    ]
-    const gap = 10 / Math.abs(dy)
-    const level = (left: number): Segment => [
-      [left, y],
-      [left + width, y],
-    ]
+    const overhang = Math.max(0, widest / 2 + 6 - Math.min(part, 1 - part) * length)
+    const sloped = (first: number): Segment[] =>
+      widths.map((width, i) => {
+        const above = first - i * LINE_HEIGHT
+        return [
+          [x - (dx * width) / 2 + dy * above, y - (dy * width) / 2 - dx * above],
+          [x + (dx * width) / 2 + dy * above, y + (dy * width) / 2 - dx * above],
+        ]
+      })
+    const gap = (10 + (dx * height) / 2) / Math.abs(dy)
+    const level = (side: number): Segment[] =>
+      widths.map((width, i) =>
+        toLevelLine(side > 0 ? x + gap : x - gap - width, y - height / 2 + i * LINE_HEIGHT, width),
+      )
     return [
-      ...(!isStub && Math.abs(dy) < 0.7 && overhang < width / 2 ? [10, -11] : []).map((above) => ({
-        line: sloped(above),
-        cost: cost + overhang / 12 + (above > 0 ? 0 : 1.5),
+      ...(Math.abs(dy) < 0.7 && overhang < widest / 2 ? [10 + height, -11] : []).map((above) => ({
+        lines: sloped(above),
+        cost: cost + overhang + (above > 0 ? 0 : 1.5),
       })),
-      ...(Math.abs(dy) > 0.4 ? [x + gap, x - gap - width] : []).map((left) => ({
-        line: level(left),
-        cost: cost + 3,
-      })),
+      ...(Math.abs(dy) > 0.55 ? [1, -1] : []).map((side) => ({ lines: level(side), cost: cost + 3 })),
     ]
   })
 }

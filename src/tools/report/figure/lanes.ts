@@ -93,17 +93,35 @@ export function describeLanes(
     isFirstStart(step) || (rows.length > 0 ? step.event.id < rows[0].event.id : step.event.at < from)
   return ids.map((id) => {
     const own = byNode.get(id) ?? []
-    const role = own
-      .filter(isEarlier)
-      .flatMap((step) => statuses.get(step)?.role ?? [])
-      .at(-1)
+    const roleOf = (step: TraceStep): string | [] => statuses.get(step)?.role ?? []
+    const head = run.serverIds.has(id)
+      ? describeHead(own.filter(isEarlier).flatMap(roleOf), own.flatMap(roleOf))
+      : { role: 'client', state: [] }
     return {
       id,
-      role: run.serverIds.has(id) ? (role?.split(', ')[0] ?? '') : 'client',
+      ...head,
       outages: listSpans(own, 'down'),
       operations: listSpans(own, 'busy').filter((span) => drawn.has(span.from) || drawn.has(span.to)),
     }
   })
+}
+
+/** Matches the nouns for roles, such as `leader` or `participant`. A word such as `prepared` or `phase 2` is a state. */
+const ROLE_NOUN =
+  /^(?!not )[a-z_ -]*(?:[eo]r|ant|candidate|primary|secondary|backup|replica|standby|slave|witness|head|tail)$/i
+
+/**
+ * Returns the last role of a server, and its state if that is another word. A word that never changes is a role in any case.
+ *
+ * @param earlier - what the server has called itself above the figure, with its terms
+ * @param all - the same for the whole run
+ */
+function describeHead(earlier: readonly string[], all: readonly string[]): Pick<Lane, 'role' | 'state'> {
+  const withoutTerm = (text: string): string => text.split(', ')[0]
+  const isConstant = new Set(all.map(withoutTerm)).size === 1
+  const words = earlier.map(withoutTerm)
+  const role = words.findLast((word) => isConstant || ROLE_NOUN.test(word)) ?? 'server'
+  return { role, state: (words.at(-1) ?? role) === role ? [] : [{ text: earlier.at(-1)! }] }
 }
 
 function listSpans(steps: readonly TraceStep[], life: ReturnType<typeof getLife>): Span[] {

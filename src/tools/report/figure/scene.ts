@@ -7,6 +7,7 @@ import { type Explanation, explainRun, splitIntoSteps } from '../causes/explanat
 import { detectClockFields } from '../causes/step-kinds.js'
 import { StepFormatter } from '../causes/step-text.js'
 import type { Message, Steps, TraceStep } from '../causes/steps.js'
+import { findLogChanges } from './log-changes.js'
 import { labelMessage } from './message-label.js'
 import { type FigureOptions, validateFigureOptions } from './options.js'
 import { findStatusChanges, type StatusChange } from './statuses.js'
@@ -24,6 +25,8 @@ export interface Scene {
   readonly end: 'violation' | 'script' | 'recovery' | 'option' | 'run'
   readonly from: number
   readonly statuses: ReadonlyMap<TraceStep, StatusChange>
+  /** The texts of the steps that change a log. */
+  readonly logChanges: ReadonlyMap<TraceStep, string>
   /** Whether nodes change their roles. Otherwise their fields are all that a figure can show. */
   readonly hasRoles: boolean
   readonly texts: StepFormatter
@@ -71,7 +74,7 @@ export function createScene(result: RunResult, options: FigureOptions): Scene {
   const context = isReusable ? failure : splitIntoSteps(result, from)
   const { trace, run } = context
   const explanation = hasPeriod ? undefined : failure
-  const { end, includes } = findPeriod(trace, options, explanation, failure !== undefined)
+  const { end, includes } = findPeriod(result, trace, options, failure)
   const hasLane = (node: string | undefined): boolean => node === undefined || (nodes?.includes(node) ?? true)
   const isClock = failure?.isClock ?? detectClockFields(run.all)
   const statuses = findStatusChanges(run)
@@ -85,6 +88,7 @@ export function createScene(result: RunResult, options: FigureOptions): Scene {
     end,
     from,
     statuses,
+    logChanges: findLogChanges(run, statuses),
     hasRoles: [...statuses.keys()].some((step) => !isFirstStart(step)),
     texts: new StepFormatter({ ...context, isClock, isLate: () => false }, [], 'compact'),
     labelOf(message) {
@@ -98,25 +102,37 @@ export function createScene(result: RunResult, options: FigureOptions): Scene {
   }
 }
 
+interface Period extends Pick<Scene, 'end'> {
+  readonly includes: (step: TraceStep) => boolean
+}
+
+const WHOLE_RUN: Period = { end: 'run', includes: () => true }
+
+/** Returns the end of the period. A figure that begins after its usual end goes on to the end of the run. */
 function findPeriod(
-  { processes: { storyEnd, fairPhase }, gaps }: Trace,
+  { plan }: RunResult,
+  trace: Trace,
   { from = 0, to }: FigureOptions,
-  explanation: Explanation | undefined,
-  hasFailed: boolean,
-): Pick<Scene, 'end'> & { readonly includes: (step: TraceStep) => boolean } {
+  failure: Explanation | undefined,
+): Period {
+  const { storyEnd, fairPhase } = trace.processes
   if (to !== undefined) return { end: 'option', includes: ({ event }) => event.at <= to }
-  if (explanation !== undefined) {
-    const { shown, cycle, past } = explanation
-    // The table also has the faults and operations of the plan that follow the violation.
-    const last =
-      past.ends.at(-1)?.event.id ??
-      Math.max(...[...shown, ...(cycle?.steps ?? [])].map(({ event }) => event.id))
-    return { end: 'violation', includes: ({ event }) => event.id <= last }
+  const endAt = (end: Period['end'], at: number, includes: Period['includes']): Period =>
+    from > at ? WHOLE_RUN : { end, includes }
+  if (failure !== undefined) {
+    const { shown, cycle, past } = failure
+    const listed = [...past.ends, ...shown, ...(cycle?.steps ?? [])].map(({ event }) => event)
+    const last = listed.reduce((a, b) => (b.id > a.id ? b : a), listed[0])
+    // Another excerpt of a long trace has other ids.
+    return endAt('violation', last?.at ?? 0, ({ event }) =>
+      trace === failure.trace ? event.id <= last?.id : event.at <= last?.at,
+    )
   }
-  if (hasFailed || from > 0) return { end: 'run', includes: () => true }
-  if (storyEnd !== undefined && gaps.length === 0)
-    return { end: 'script', includes: ({ event }) => event.id < storyEnd }
-  if (fairPhase === undefined || fairPhase.from === 0) return { end: 'run', includes: () => true }
+  if (storyEnd !== undefined) {
+    const at = plan.storyEnd ?? Infinity
+    return endAt('script', at, ({ event }) => (trace.gaps.length === 0 ? event.id < storyEnd : event.at < at))
+  }
+  if (fairPhase === undefined || fairPhase.from <= from) return WHOLE_RUN
   return { end: 'recovery', includes: ({ event }) => event.at < fairPhase.from }
 }
 

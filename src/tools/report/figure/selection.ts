@@ -73,7 +73,12 @@ export class Selection {
     if (isFirstStart(step) || (event.kind === 'fault' && (event.payload as FaultPayload).ended)) return 0
     const losses = sent.filter(({ arrival }) => arrival?.kind === 'drop').length
     const isBeginning = !received && this.dependencies.findCause(step) === undefined
-    const hasBox = isBeginning || ends !== undefined || this.scene.statuses.get(step)?.isMinor === false
+    const { statuses, logChanges, explanation } = this.scene
+    const hasBox =
+      (!explanation && logChanges.has(step)) ||
+      isBeginning ||
+      ends !== undefined ||
+      statuses.get(step)?.isMinor === false
     return Number(received !== undefined || event.kind === 'wake') + 1.5 * Number(hasBox) + LOSS_SIZE * losses
   }
 

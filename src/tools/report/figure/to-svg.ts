@@ -1,8 +1,9 @@
 import type { RunResult } from '../../../runs/run/index.js'
 import { abbreviate } from '../values.js'
 import { buildFigure } from './build-figure.js'
+import { GUTTER, MAX_NAME_WIDTH, wrapBox } from './columns.js'
 import type { Arrow, Figure, Row, Span } from './figure.js'
-import { GUTTER, MIN_LANE_GAP, type Place, TOP } from './frame.js'
+import { getBoxHeight, type Place, TOP } from './frame.js'
 import {
   along,
   fit,
@@ -12,12 +13,12 @@ import {
   measure,
   type Point,
   type Segment,
-  VerticalIndex,
   wrap,
 } from './geometry.js'
-import type { Label } from './labels.js'
+import { formatNoteMark, type Label } from './labels.js'
 import { type Layout, layOut } from './layout.js'
 import type { FigureOptions } from './options.js'
+import { HEAD_LENGTH } from './routes.js'
 import {
   COLOUR,
   DARK_STYLE,
@@ -29,10 +30,12 @@ import {
   write,
   writeCentred,
 } from './svg-elements.js'
+import type { TimeLabel } from './time-axis.js'
 import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
 import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 const { paper, ink, soft, tint, bad } = COLOUR
+const VIOLATING_OUTLINE = { stroke: bad, 'stroke-width': 3.5 }
 const MAX_VIOLATION_LENGTH = 400
 /** The height of one stroke of the zigzag of a partition, px. */
 const ZIGZAG = 12
@@ -60,20 +63,22 @@ export function toSvg(result: RunResult, options: FigureOptions = {}): string {
   const layout = layOut(figure)
   const { width, labels } = layout
   const footer = drawFooter(figure, layout)
+  const withArrows = new Set(figure.arrows.map(({ step }) => step))
   const parts = [
     tag('title', {}, escapeText([figure.title, figure.violation ?? []].flat().join(': '))),
     tag('style', {}, DARK_STYLE),
     tag('rect', { width, height: footer.height, fill: paper }),
     write(16, 22, fit(figure.title, width - 32, true), ink, true),
     drawLaneNames(figure, layout),
-    ...drawTimes(figure, layout),
+    ...layout.times.map(drawTime),
     ...drawLifelines(figure, layout),
     ...drawWalls(figure, layout),
     // A label hides the lifelines behind it, but no arrow.
     ...labels.map(({ line }) => path(line, paper, LINE_HEIGHT - 2)),
     ...figure.arrows.map((arrow) => drawArrow(arrow, layout.routes.get(arrow)!)),
     ...labels.map(drawLabel),
-    ...[...layout.places].map(([row, place]) => drawBox(row, place, layout)),
+    ...figure.lanes.map(({ id, state }) => drawBox(layout.x(id), { top: TOP, ...wrapBox(state) })),
+    ...figure.rows.map((row) => drawRow(row, figure, layout, withArrows)),
     ...footer.parts,
   ]
   const root = {
@@ -91,16 +96,11 @@ export function toSvg(result: RunResult, options: FigureOptions = {}): string {
 
 /** The HTML report keeps this group in view. */
 function drawLaneNames({ lanes }: Figure, { x }: Layout): string {
-  const names = lanes.map(({ id, role }, i) => {
-    const gaps = [lanes[i - 1], lanes[i + 1]].map((other) =>
-      other ? Math.abs(x(other.id) - x(id)) : 1.5 * MIN_LANE_GAP,
-    )
-    const room = Math.min(...gaps) - 8
-    return (
-      writeCentred(x(id), TOP - 34, fit(id, room, true), ink, true) +
-      writeCentred(x(id), TOP - 14, fit(role, room), soft)
-    )
-  })
+  const names = lanes.map(
+    ({ id, role }) =>
+      writeCentred(x(id), TOP - 34, fit(id, MAX_NAME_WIDTH, true), ink, true) +
+      writeCentred(x(id), TOP - 14, fit(role, MAX_NAME_WIDTH), soft),
+  )
   const unit = write(GUTTER - 14 - measure('ms'), TOP - 14, 'ms', soft)
   return tag('g', { class: 'lane-names', 'data-top': TOP - 48, 'data-bottom': TOP }, unit + names.join(''))
 }
@@ -172,7 +172,10 @@ function drawArrow({ end, isLost, title, step }: Arrow, route: readonly Segment[
   const last = route.at(-1)!
   const [[x1, y1], [x, y]] = last
   const [dx, dy] = [(x - x1) / lengthOf(last), (y - y1) / lengthOf(last)]
-  const barbs = [4.5, -4.5].map((side): Point => [x - 12 * dx - side * dy, y - 12 * dy + side * dx])
+  const barbs = [4.5, -4.5].map((side): Point => [
+    x - HEAD_LENGTH * dx - side * dy,
+    y - HEAD_LENGTH * dy + side * dx,
+  ])
   const head = isLost
     ? [6, -6]
         .map((side) =>
@@ -186,15 +189,13 @@ function drawArrow({ end, isLost, title, step }: Arrow, route: readonly Segment[
           ),
         )
         .join('')
-    : end && path([[x, y], ...barbs], 'none', 0, { fill: ink })
+    : end
+      ? path([[x, y], ...barbs], 'none', 0, { fill: ink })
+      : path([along([[x, y], barbs[0]], 0.6), [x, y], along([[x, y], barbs[1]], 0.6)], ink, 1.2)
   const line = path([route[0][0], ...route.map(([, point]) => point)], isLost ? bad : ink, 1.5, {
     'stroke-dasharray': isLost ? '7 4' : end ? undefined : '2 4',
   })
-  return tag(
-    'g',
-    { class: 'arrow', 'data-step': step },
-    tag('title', {}, escapeText(title)) + line + (head ?? ''),
-  )
+  return tag('g', { class: 'arrow', 'data-step': step }, tag('title', {}, escapeText(title)) + line + head)
 }
 
 function drawLabel({ text, line }: Label): string {
@@ -205,48 +206,54 @@ function drawLabel({ text, line }: Label): string {
   return tag('g', { class: 'label', transform }, writeCentred(0, 0, text))
 }
 
-function drawBox(
-  { node, event, isViolating, goesDown }: Row,
-  { top, lines, width: own }: Place,
+/** Draws the box of a row. A row without one gets a ring if it is violating, and a dot if no arrow stands for it. */
+function drawRow(
+  row: Row,
+  { rows }: Figure,
   layout: Layout,
+  withArrows: ReadonlySet<number | undefined>,
 ): string {
-  const width = node === undefined ? layout.width - GUTTER - 8 : own
+  const { node, event, until } = row
+  const place = layout.places.get(row)!
+  const width = node === undefined ? layout.width - GUTTER - 8 : place.width
   const x = node === undefined ? GUTTER + width / 2 : layout.x(node)
-  const outline = { stroke: isViolating ? bad : soft, 'stroke-width': isViolating ? 3.5 : 0.8 }
-  if (lines.length === 0)
-    return isViolating
-      ? tag('circle', { 'data-step': event.id, cx: x, cy: top, r: 9, fill: 'none', ...outline })
-      : ''
+  const mark = { 'data-step': event.id }
+  if (place.lines.length > 0) {
+    // The HTML report names a fault for as long as it lasts.
+    const end = until === undefined ? undefined : findExtent({ from: event.id, to: until }, rows, layout)[1]
+    return tag('g', { ...mark, 'data-end': end }, drawBox(x, { ...place, width }, row))
+  }
+  const centre = { ...mark, cx: x, cy: place.top }
+  if (row.isViolating) return tag('circle', { ...centre, r: 9, fill: 'none', ...VIOLATING_OUTLINE })
+  const isStep = event.kind !== 'send' && event.kind !== 'drop'
+  return isStep && !withArrows.has(event.id) ? tag('circle', { ...centre, r: 2.5, fill: ink }) : ''
+}
+
+function drawBox(
+  x: number,
+  { top, lines, width }: Pick<Place, 'top' | 'lines' | 'width'>,
+  { isViolating, goesDown }: Partial<Row> = {},
+): string {
+  if (lines.length === 0) return ''
+  const outline = isViolating ? VIOLATING_OUTLINE : { stroke: soft, 'stroke-width': 0.8 }
   const fill = goesDown ? ink : lines.some(({ isBold }) => isBold) ? tint : paper
-  const box = { x: x - width / 2, y: top, width, height: lines.length * LINE_HEIGHT + 4, rx: 4, fill }
+  const box = { x: x - width / 2, y: top, width, height: getBoxHeight(lines), rx: 4, fill }
   const texts = lines.map(({ text, isBold }, i) =>
     writeCentred(x, top + 2 + (i + 0.5) * LINE_HEIGHT, text, goesDown ? paper : isBold ? ink : soft, isBold),
   )
-  return tag('g', { 'data-step': event.id }, tag('rect', { ...box, ...outline }) + texts.join(''))
+  return tag('rect', { ...box, ...outline }) + texts.join('')
 }
 
-/** Writes the times of rows, first those with a box, wherever there is room. */
-function drawTimes({ rows }: Figure, { places }: Layout): string[] {
-  const taken = new VerticalIndex<number>()
-  const written = new Set<string>()
-  return rows
-    .toSorted((a, b) => Number(b.lines.length > 0) - Number(a.lines.length > 0))
-    .flatMap((row) => {
-      const y = places.get(row)!.top + (row.lines.length > 0 ? 11 : 0)
-      const text = String(Math.round(row.event.at))
-      const isNear = (other: number): boolean => Math.abs(other - y) < LINE_HEIGHT
-      if (written.has(text) || taken.find(y - LINE_HEIGHT, y + LINE_HEIGHT).some(isNear)) return []
-      taken.add(y, y, y)
-      written.add(text)
-      return write(Math.max(2, GUTTER - 14 - measure(text)), y, text, soft)
-    })
-}
+const drawTime = ({ y, at }: TimeLabel): string =>
+  write(Math.max(2, GUTTER - 14 - measure(String(at))), y, String(at), soft)
 
-/** Draws the violation and the caption, and returns the height of the whole figure. */
+/** Draws the notes, the violation and the caption, and returns the height of the whole figure. */
 function drawFooter(
   { violation, caption }: Figure,
-  { width, bottom, unplaced }: Layout,
+  { width, bottom: end, notes, unplaced }: Layout,
 ): { parts: string[]; height: number } {
+  const noteLines = notes.flatMap((text, i) => wrap(`${formatNoteMark(i)} ${text}`, width - 32))
+  const bottom = end + (notes.length === 0 ? 0 : noteLines.length * LINE_HEIGHT + 8)
   const verdict =
     violation === undefined ? [] : wrap(`✗ ${abbreviate(violation, MAX_VIOLATION_LENGTH)}`, width - 56, true)
   const box = { x: 16, y: bottom + 8, width: width - 32, height: verdict.length * LINE_HEIGHT + 14, rx: 4 }
@@ -254,7 +261,8 @@ function drawFooter(
   const lines = wrap(caption + (unplaced > 0 ? ` No room for ${unplaced} of the labels.` : ''), width - 32)
   return {
     parts: [
-      verdict.length === 0 ? '' : tag('rect', { ...box, fill: paper, stroke: bad, 'stroke-width': 3.5 }),
+      ...noteLines.map((text, i) => write(16, end + 16 + i * LINE_HEIGHT, text)),
+      verdict.length === 0 ? '' : tag('rect', { ...box, fill: paper, ...VIOLATING_OUTLINE }),
       ...verdict.map((text, i) => write(28, bottom + 24 + i * LINE_HEIGHT, text, bad, true)),
       ...lines.map((text, i) => write(16, top + i * LINE_HEIGHT, text, soft)),
     ],

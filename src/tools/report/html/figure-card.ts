@@ -13,7 +13,7 @@ export interface FigureCard {
 }
 
 /**
- * Returns the card with the figure of a run. The script of the page makes it interactive.
+ * Returns the card with the figure that `toSvg` draws of a run. The script of the page makes it interactive.
  *
  * @param around - the time to show, in ms
  */
@@ -23,10 +23,7 @@ export function renderFigureCard(
   steps: readonly TraceStep[],
   around: number | undefined,
 ): FigureCard {
-  const from = around === undefined ? findEventfulStart(result, story) : findStartNear(story.moment, steps)
-  // By default, a figure ends before the recovery phase.
-  const usualEnd = result.plan.storyEnd ?? result.trace!.processes.fairPhase?.from ?? Infinity
-  const svg = toSvg(result, from === undefined ? {} : { from, ...(from >= usualEnd && { to: story.end }) })
+  const svg = toSvg(result, around === undefined ? {} : { from: findStartNear(story.moment, steps) })
   const ids = new Set(Array.from(svg.matchAll(/ data-step="(\d+)"/g), ([, id]) => Number(id)))
   const drawn = steps.filter(({ event }) => ids.has(event.id))
   // The inspector has no step for a fault, so the script reads its time here.
@@ -41,14 +38,4 @@ export function renderFigureCard(
 function findStartNear(moment: number, steps: readonly TraceStep[]): number {
   const nearest = selectNearest(steps, 1, ({ event }) => Math.abs(event.at - moment)).at(0)
   return Math.max(0, Math.min(moment, nearest?.event.at ?? moment))
-}
-
-/** Returns the time of the first fault in the most eventful part of a long passing run. The page has states and messages only near it. */
-function findEventfulStart(
-  { plan }: RunResult,
-  { violation, focus: [from] }: DiagramData,
-): number | undefined {
-  if (violation !== undefined || plan.storyEnd !== undefined || from === 0) return undefined
-  const first = plan.faults.reduce((least, { at }) => (at >= from ? Math.min(least, at) : least), Infinity)
-  return first === Infinity ? from : Math.floor(first)
 }

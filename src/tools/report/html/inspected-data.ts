@@ -13,6 +13,8 @@ export interface Effect {
   readonly value?: number | undefined
   /** The step that receives its message. */
   readonly receiver?: number | undefined
+  /** The node to which it sends a message that is lost. */
+  readonly lostTo?: string | undefined
   /** The call stack in the user's code, innermost frame first. */
   readonly places?: readonly SourceLocation[] | undefined
 }
@@ -28,6 +30,8 @@ export interface InspectedStep {
   readonly value?: number | undefined
   /** The step that has sent its message or set its timer. */
   readonly cause?: number | undefined
+  /** The node that has sent its message. */
+  readonly peer?: string | undefined
   /** The time at which its message was sent, in ms. */
   readonly sentAt?: number | undefined
   /** The source line that its row in the table of steps names. */

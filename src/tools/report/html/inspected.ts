@@ -4,6 +4,7 @@ import type { HandlerCall, ProcessFields, FieldWrite, ProcessLog } from '../../.
 import type { Explanation } from '../causes/explanation.js'
 import type { Write } from '../causes/disk-contents.js'
 import type { Message, TraceStep } from '../causes/steps.js'
+import { labelMessage } from '../figure/message-label.js'
 import { isSocketMessage, getMessageContent, getMessageName } from '../messages.js'
 import { formatLogPayload } from '../text/log-text.js'
 import { describeEvent } from '../text/trace-lines.js'
@@ -180,6 +181,7 @@ class InspectorDataBuilder {
       text: `sends ${abbreviate(name, PREVIEW_LENGTH)} to ${to}${lost}`,
       value: this.valueOf(content, step),
       receiver: this.indexes.get(receiver),
+      lostTo: lost === '' ? undefined : to,
     }
   }
 
@@ -197,7 +199,7 @@ class InspectorDataBuilder {
     const changes = diffStates(before, after)
     const { trace, wire } = this.context
     const title = received
-      ? `receives ${abbreviate(received.name, 60)} from ${event.peer}`
+      ? `receives ${labelMessage(received, trace)} from ${event.peer}`
       : (describeEvent(event, trace, wire) ?? (kind === 'wake' ? 'ends a wait' : kind))
     return {
       id,
@@ -210,6 +212,7 @@ class InspectorDataBuilder {
         ? this.indexOf(received.name, step)
         : this.valueOf(kind === 'invoke' ? event.payload : received?.content, step),
       cause: kind === 'invoke' ? undefined : this.indexes.get(received ? received.sender : cause),
+      peer: received && event.peer,
       sentAt: received?.sentAt,
       line: this.context.lineOf?.(step),
       earlier: earlier.length === 0 ? undefined : indexed(earlier),

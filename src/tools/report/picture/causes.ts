@@ -9,7 +9,7 @@ const BADGE_OFFSETS = [0, -10, 10, -22, 22, -36, 36].flatMap((x) => [15, -15].ma
 /** Reserves space for the numbers of the listed steps, and returns the function that draws them. A number without space is left out. */
 export function placeStepBadges(frame: Frame): () => void {
   const { story, root } = frame
-  const badges = story.steps.toReversed().flatMap(({ at, nodes, trigger, change = '', number }) => {
+  const badges = story.steps.toReversed().flatMap(({ at, nodes, trigger, change = '', number, ids }) => {
     if (number === undefined || !story.nodes.includes(nodes[0]) || !frame.shows(at)) return []
     const x = frame.x(at)
     const y = frame.y(story.nodes.indexOf(nodes[0]))
@@ -19,7 +19,7 @@ export function placeStepBadges(frame: Frame): () => void {
     return (): void => {
       const cx = x + place[0]
       const cy = y + place[1]
-      const group = addSvg(root, 'g', { class: 'step-number', 'data-time': at })
+      const group = addSvg(root, 'g', { class: 'step-number', 'data-time': at, 'data-step': ids?.[0] ?? '' })
       addSvg(group, 'line', { x1: x, y1: y, x2: cx, y2: cy })
       addSvg(group, 'rect', { x: cx - width / 2, y: cy - 7, width, height: 14, rx: 7 })
       addSvg(group, 'text', { x: cx, y: cy + 3.5, 'text-anchor': 'middle' }, String(number))

@@ -1,6 +1,7 @@
 // The browser script of a report. It keeps the selected step in sync across the figure, the table, the timeline, the inspector and the URL.
-import type { InspectorData } from '../html/inspected-data.js'
+import type { InspectedStep, InspectorData } from '../html/inspected-data.js'
 import type { DiagramData } from '../html/story-data.js'
+import type { MessageTuple } from '../html/story-events.js'
 import { FigureView } from './figure-view.js'
 import { Inspector } from './inspector.js'
 import { type SharedRun, toHash } from './link.js'
@@ -18,7 +19,7 @@ let hasStarted = false
 const screen = findElement('.screen')
 /** The event id of the selected step. */
 let selected: number | undefined
-const figure = new FigureView(findElement('#figure'), (id) => selectStep(id))
+const figure = new FigureView(findElement('#figure'), steps, (id) => selectStep(id))
 figure.addFitButton(findElement('.switch .fit'))
 findElement('.switch a').setAttribute('href', URL.createObjectURL(figure.file))
 const table = new StepTable(findElement('.steps'))
@@ -31,12 +32,15 @@ const picture = new Picture(findElement('#picture'), story, {
   // The rest of the diagram's pane is for its buttons, the overview, the axis and the faults.
   lanesHeight: () => Math.min(innerHeight, findElement('.panes').clientHeight) * 0.55 - 192,
   select: (at, message) => timePanel.show(at, isShown, message),
-  pick({ at, node, messages: [message], isStep }) {
-    if (message === undefined || isStep) return selectStep(findNearestStep(at, node), at)
-    // Clicking a message selects the receiving step, or the sending step if the message was lost.
-    const [sent, from, to, arrived, , , lost] = message
-    const [time, lane] = lost === undefined ? [arrived, to] : [sent, from]
-    selectStep(findNearestStep(time, story.nodes[lane]), time)
+  pick({ at, node, messages: [message], step }) {
+    if (step !== undefined) return selectStep(step)
+    if (message === undefined) {
+      // Further clicks go through the steps that have the same time.
+      const ids = listNearestSteps(at, node).map(({ id }) => id)
+      return selectStep(ids.at(ids.indexOf(selected!) + 1) ?? ids.at(0), at)
+    }
+    const time = message[6] === undefined ? message[3] : message[0]
+    selectStep(findStepOfMessage(message), time)
     timePanel.show(time, isShown, message)
   },
   filter: () => timePanel.show(picture.at(), isShown),
@@ -48,11 +52,34 @@ const inspector = new Inspector(
   findElement('.source'),
 )
 
-/** Returns the id of the step nearest to a time. On a tie, the later step wins. */
-function findNearestStep(at: number, node?: string): number | undefined {
+/** Returns the steps that are nearest to a time. */
+function listNearestSteps(at: number, node?: string): InspectedStep[] {
   const own = steps.filter((step) => step.node === (node ?? step.node))
-  const distances = own.map((step) => Math.abs(step.at - at))
-  return own.at(distances.lastIndexOf(Math.min(...distances)))?.id
+  const least = Math.min(...own.map((step) => Math.abs(step.at - at)))
+  return own.filter((step) => Math.abs(step.at - at) === least)
+}
+
+/** Returns the id of the step nearest to a time. On a tie, the later step wins. */
+const findNearestStep = (at: number, node?: string): number | undefined =>
+  listNearestSteps(at, node).at(-1)?.id
+
+/** Returns the id of the step that receives a message, or that sends it if it is lost. */
+function findStepOfMessage(message: MessageTuple): number | undefined {
+  const [sent, from, to, arrived, , , lost] = message
+  const [sender, receiver] = [story.nodes[from], story.nodes[to]]
+  const near = lost === undefined ? listNearestSteps(arrived, receiver) : listNearestSteps(sent, sender)
+  const matching = near.flatMap((step) =>
+    lost === undefined
+      ? step.peer === sender
+        ? step
+        : []
+      : step.effects.flatMap(({ lostTo }) => (lostTo === receiver ? step : [])),
+  )
+  // The messages of one link and one instant have the order of their steps.
+  const twins = story.messages.filter(
+    (other) => other[1] === from && other[2] === to && other[3] === arrived && other[6] === lost,
+  )
+  return (matching.at(twins.indexOf(message)) ?? matching.at(-1) ?? near.at(-1))?.id
 }
 
 /** Selects a step in the inspector and all other panes. For a row without a node's step, such as a fault, the inspector shows only a title. */
@@ -69,7 +96,7 @@ function selectStep(id: number | undefined, at?: number, row?: HTMLElement): voi
 function markStep(id: number | undefined, at?: number, row?: HTMLElement): void {
   const step = steps.find((one) => one.id === id)
   selected = id
-  figure.select(id)
+  figure.select(id, row ? at : undefined)
   table.select(id, row)
   picture.select(at ?? step?.at ?? story.moment, undefined, step?.node)
   if (hasStarted) writeUrlHash(id === undefined ? `#at=${picture.at()}` : `#step=${id}`)
@@ -93,7 +120,7 @@ for (const button of viewButtons)
   button.addEventListener('click', () => {
     openView(button.value)
     // A hidden view could not scroll to the selection.
-    figure.select(selected)
+    figure.showSelection()
     table.scrollToCurrent()
     writeUrlHash()
   })
@@ -155,6 +182,7 @@ addEventListener('keydown', (event) => {
 })
 addEventListener('hashchange', readUrlHash)
 readUrlHash()
+if (story.violation && location.hash === '') figure.showViolation()
 hasStarted = true
 
 const studio = document.querySelector<HTMLAnchorElement>('a#studio')

@@ -16,10 +16,12 @@ export interface ClickTarget {
   readonly at: number
   /** The node whose lane is nearest. */
   readonly node: string
-  /** The messages under the pointer; several where arrows cross. */
+  /** The messages under the pointer; several where arrows cross, the nearest first. */
   readonly messages: readonly MessageTuple[]
   /** Whether a step's number badge was clicked. */
   readonly isStep: boolean
+  /** The event id of the step whose badge was clicked. */
+  readonly step?: number | undefined
   /** The position in the window, in px. */
   readonly x: number
   readonly y: number
@@ -48,6 +50,15 @@ export interface PictureOptions extends Listeners {
   readonly compact?: boolean
   /** Returns the height that all lanes should share, in px. Default: they have a fixed height. */
   readonly lanesHeight?: () => number
+}
+
+/** Returns the distance between the line of an arrow and a point of the window, in px. */
+function measureDistance(arrow: Element, x: number, y: number): number {
+  const line = arrow.querySelector('line')!
+  const [a, b] = [0, line.getTotalLength()].map((along) =>
+    line.getPointAtLength(along).matrixTransform(line.getScreenCTM()!),
+  )
+  return Math.abs((b.x - a.x) * (y - a.y) - (b.y - a.y) * (x - a.x)) / (Math.hypot(b.x - a.x, b.y - a.y) || 1)
 }
 
 /** The number of diagrams in the page, so that their ids differ. */
@@ -255,12 +266,15 @@ export class Picture {
   /** Selects the clicked time and calls `pick`. It reads the elements under the pointer first, because selecting redraws the diagram. */
   private click({ clientX: x, clientY: y }: PointerEvent): void {
     const under = document.elementsFromPoint(x, y)
-    const messages = under.flatMap((element) => {
-      const line = element.closest('.message')
-      const message = line === null ? undefined : this.drawing.messageOf.get(line)
-      return message === undefined ? [] : [message]
-    })
+    const messages = under
+      .flatMap((element) => element.closest('.message') ?? [])
+      .sort((a, b) => measureDistance(a, x, y) - measureDistance(b, x, y))
+      .flatMap((arrow) => {
+        const message = this.drawing.messageOf.get(arrow)
+        return message === undefined ? [] : [message]
+      })
     const step = under.map((element) => element.closest('[data-time]')).find((found) => found !== null)
+    const id = step?.getAttribute('data-step')
     const { top, left } = this.main.getBoundingClientRect()
     const time = step?.getAttribute('data-time') ?? this.drawing.frame.timeAt(x - left)
     const distance = (node: number): number => Math.abs(top + this.drawing.frame.y(node) - y)
@@ -271,6 +285,7 @@ export class Picture {
       node: this.story.nodes[node],
       messages: [...new Set(messages)],
       isStep: step !== undefined,
+      step: id ? Number(id) : undefined,
       x,
       y,
     })

@@ -3,6 +3,9 @@ import { inspectorStyle } from './inspector-style.js'
 /** The smallest scale at which a figure is fitted to the height of a printed page. A longer one continues on the next page. */
 const MIN_PRINT_SCALE = 0.45
 
+/** The smallest scale of a figure on a screen. Its text then has 12 px. */
+const MIN_SCREEN_SCALE = 0.801
+
 /** The style of `renderRunSection`. On a wide screen its panes fill the window and scroll separately. On a narrow one they are stacked. */
 export const screenStyle = `${inspectorStyle}
 main { max-width: none; padding: 0 10px } main > :not(.screen) { max-width: 1320px; margin-inline: auto } main > .columns { margin-bottom: 40px }
@@ -22,8 +25,9 @@ main { max-width: none; padding: 0 10px } main > :not(.screen) { max-width: 1320
 .switch { display: flex; align-items: baseline; margin: -4px 0 -8px; padding: 0 10px; font-size: 13px; white-space: nowrap }
 .switch .fit { margin: 0 12px 0 auto; padding: 1px 10px; border: 1px solid var(--line); border-radius: 6px } .switch .fit[aria-pressed=true] { box-shadow: none; border-color: var(--accent); font-weight: normal } .screen:not([data-view=figure]) :is(.fit, .fit + a) { display: none }
 #figure { --paper: light-dark(#fff, #0d1117); position: relative; display: flex; flex-direction: column; max-height: 70vh; min-height: 0; padding: 0; overflow: hidden; background: var(--paper) } .scroller { flex: 1; overflow: auto; outline-offset: -2px; border-radius: inherit }
-.sheet { display: flow-root; width: clamp(var(--width) * var(--least-scale, .8), 100%, var(--width)); margin: 0 auto } .fitted .sheet { width: min(100%, var(--width)) } .sheet svg { height: auto; cursor: pointer }
+.sheet { display: flow-root; width: clamp(var(--width) * ${MIN_SCREEN_SCALE}, 100%, var(--width)); margin: 0 auto } .fitted .sheet { width: min(100%, var(--width)) } .sheet svg { height: auto; cursor: pointer }
 .sheet .sticky { position: sticky; top: 0; background: var(--paper); cursor: auto } .scrolled .sticky { box-shadow: 0 1px var(--line) } #figure .halo { fill: none; stroke: var(--chain); stroke-width: 11; stroke-opacity: .3; stroke-dasharray: none; stroke-linecap: round; stroke-linejoin: round }
+.lasting { position: absolute; inset-inline: 0; padding: 0 10px; border-block: 1px solid var(--line); text-align: center; background: light-dark(#e8eef7, #22324a); font-size: 13px; font-weight: 650; pointer-events: none } .lasting:empty { display: none }
 #figure > p { margin: 0; padding: 3px 10px; border-top: 1px solid var(--line); background: var(--card); font-size: 13px } #figure > p:empty { padding: 0; border: 0 }
 .panes > :first-child { position: relative }
 @media screen {
@@ -32,16 +36,18 @@ main { max-width: none; padding: 0 10px } main > :not(.screen) { max-width: 1320
   .screen:not([data-view=timeline]) #picture { position: absolute; top: 0; width: 100%; height: 0; visibility: hidden }
 }
 @media (min-width: 1000px) and (max-height: 899px) { #picture .overview { order: 1 } }
-@media (max-width: 700px) { #figure { --least-scale: .7 } }
 @media screen and (max-width: 999px) { [data-view=timeline] .steps { order: 1 } }
 @media screen and (min-width: 1000px) and (min-height: 560px) {
   .screen { height: 100vh } .panes { flex: 1; flex-direction: row } .panes > div { flex: 41 1 0 } .panes > :first-child { flex-grow: 59 }
+  /* The figure gets the width that all its lanes need, as long as the inspector keeps one column. */
+  [data-view=figure] .panes > :first-child { min-width: min(var(--width) * ${MIN_SCREEN_SCALE} + 20px, 100% - 300px) } .panes > :last-child { container-type: inline-size }
+  @container (max-width: 440px) { .screen #step { flex-basis: 62%; grid-template: auto minmax(0, 1fr) minmax(0, 1fr) / minmax(0, 1fr) } }
   .screen .steps { flex: 1; min-height: 0 } .screen .steps .card { height: 100% } .screen .steps .list { max-height: none }
   #figure { flex: 1; max-height: none } #picture { flex: none; max-height: 55%; overflow: hidden auto; scrollbar-gutter: stable } #step { flex: 0 0 48%; min-height: 0 } .tabs { flex: 1; max-height: none; min-height: 0 }
 }
 @media print {
   /* Any space above a figure that is higher than a page would leave the first page empty. */
-  .screen { padding: 0 } .panes, .panes > div { display: contents } .switch, #step, .tabs, #studio, .sheet .sticky, #figure :is(.halo, p), .toolbar :is(input, label), #picture :is(.controls, .detail, .types) { display: none }
+  .screen { padding: 0 } .panes, .panes > div { display: contents } .switch, #step, .tabs, #studio, .sheet .sticky, #figure :is(.halo, p, .lasting), .toolbar :is(input, label), #picture :is(.controls, .detail, .types) { display: none }
   :root { color-scheme: light } body { background: none } .verdict, i.number { print-color-adjust: exact } .screen .list table { font-size: 10.5px }
   #figure { order: -1; display: block; max-height: none; overflow: visible; border: 0 } .scroller { overflow: visible }
   #figure .sheet { width: min(100%, var(--width), max(var(--width) * ${MIN_PRINT_SCALE}, 96vh * var(--ratio))) }

@@ -135,7 +135,7 @@ describe('a figure', () => {
     const result = await traced(elections({ word, lastTerm: 1, faults: quiet }))
     const svg = toSvg(result, { label: ({ type }) => (type === 'vote' ? word : undefined) })
     const tags = new Set([...svg.matchAll(/<\/?([^\s/>]*)/g)].map(([, name]) => name))
-    expect([...tags].sort()).toEqual(['g', 'path', 'rect', 'style', 'svg', 'text', 'title'])
+    expect([...tags].sort()).toEqual(['circle', 'g', 'path', 'rect', 'style', 'svg', 'text', 'title'])
     expect(svg).toContain('&lt;/text&gt;&lt;script&gt;&amp;&quot;')
     expect(svg).not.toMatch(/&(?!(?:lt|gt|amp|quot|#39);)|[^\P{Cc}\n]|\p{Cs}|\u202e/u)
   })

@@ -1,0 +1,162 @@
+/** Gives the lanes of a figure their positions, and breaks the texts that are too wide for them. */
+import { groupBy } from '../values.js'
+import type { Arrow, Figure, Line, Row } from './figure.js'
+import { measure, wrap } from './geometry.js'
+
+/** The width of the column of times. All lengths are in px. */
+export const GUTTER = 64
+const MAX_BOX_WIDTH = 190
+const BOX_PADDING = 14
+export const MAX_NAME_WIDTH = 220
+const MIN_LANE_GAP = 72
+/** The length that an arrow needs besides its label. */
+const LABEL_PADDING = 44
+/** A figure with few lanes is spread to this width, by at most `MAX_SPREAD` between two lanes. Beyond `most`, long labels get two lines. */
+const WIDTH = { least: 560, spread: 900, most: 1130 }
+const MAX_SPREAD = 120
+/** The ways to fit labels, in the order in which they are tried: the width above which they are broken, and their additional room. */
+const LABEL_FITS = [
+  { most: Infinity, slack: 50 },
+  ...[Infinity, 270, 230, 190].map((most) => ({ most, slack: 0 })),
+]
+
+export interface Columns {
+  readonly x: (node: string) => number
+  readonly width: number
+  /** The lines of the label of each arrow. */
+  readonly labelLines: ReadonlyMap<Arrow, readonly string[]>
+}
+
+/** The least distance between two lanes, which are given by their indexes. */
+interface Demand {
+  readonly left: number
+  readonly right: number
+  readonly width: number
+}
+
+/** Returns the lines of a box, and its width. @param most - the maximum width */
+export function wrapBox(texts: readonly Line[], most = MAX_BOX_WIDTH): { lines: Line[]; width: number } {
+  const lines = texts.flatMap((line) =>
+    wrap(line.text, most - BOX_PADDING, line.isBold).map((text) => ({ ...line, text })),
+  )
+  return {
+    lines,
+    width: Math.max(0, ...lines.map(({ text, isBold }) => measure(text, isBold) + BOX_PADDING)),
+  }
+}
+
+/**
+ * Groups the arrows that share one label: the copies of a broadcast. Its stubs are left out if it has other arrows. If a step sends
+ * different messages, no arrow borrows its label from the other side of the lane, or from beyond another message.
+ */
+export function groupByLabel({ lanes, arrows }: Pick<Figure, 'lanes' | 'arrows'>): Arrow[][] {
+  const indexes = new Map(lanes.map(({ id }, i) => [id, i]))
+  const goesRight = ({ from, to }: Arrow): boolean => indexes.get(to)! > indexes.get(from)!
+  const isUniform = (some: readonly Arrow[]): boolean => some.every(({ text }) => text === some[0].text)
+  return [...groupBy(arrows, ({ start, end }) => start ?? end).values()].flatMap((all) => {
+    const whole = all.filter(({ end }) => end)
+    const stubs = all.filter(({ text }) => whole.every((other) => other.text !== text))
+    const sides = isUniform(whole)
+      ? [whole]
+      : [...groupBy(whole, (one) => `${goesRight(one)} ${one.isLost}`).values()]
+    return [
+      ...sides.flatMap((side) => (isUniform(side) ? [side] : side.map((one) => [one]))),
+      ...groupBy(stubs, ({ text }) => text).values(),
+    ].filter(({ length }) => length > 0)
+  })
+}
+
+export const measureLines = (lines: readonly string[]): number =>
+  Math.max(...lines.map((line) => measure(line)))
+
+/** Breaks a label into two lines of similar width: between its fields if possible, else at a space or a slash. */
+export function breakLabel(text: string): string[] {
+  const options = [/(?<=,)(?!\d)|(?<=\w)(?=\()/g, /(?<= )|(?<=[/&?])/g].flatMap((pattern, rank) =>
+    Array.from(text.matchAll(pattern), ({ index }) => {
+      const lines = [text.slice(0, index).trimEnd(), text.slice(index).trimStart()].filter(Boolean)
+      return { lines, cost: measureLines(lines) + 50 * rank }
+    }),
+  )
+  return options.sort((a, b) => a.cost - b.cost).at(0)?.lines ?? [text]
+}
+
+/** Returns the position of each lane. Two lanes are far enough apart for their names, their boxes, and the labels of the arrows between them. */
+export function placeLanes(figure: Figure): Columns {
+  const { lanes } = figure
+  const indexes = new Map(lanes.map(({ id }, i) => [id, i]))
+  const between = (a: string, b: string, width: number): Demand => {
+    const [left, right] = [indexes.get(a)!, indexes.get(b)!].sort((i, k) => i - k)
+    return { left, right, width }
+  }
+  const { reaches, demands } = measureLanes(figure, between)
+  const groups = groupByLabel(figure)
+  const margins = [GUTTER + (reaches.at(0) ?? 0), (reaches.at(-1) ?? 0) + 12]
+  let xs: number[] = []
+  for (const { most, slack } of LABEL_FITS) {
+    const labels = groups.flatMap((group) => {
+      const [{ text, end }] = group
+      const width = measure(text) > most ? measureLines(breakLabel(text)) : measure(text)
+      const spans = group.map(({ from, to, isLost }) => between(from, to, width + slack + getPadding(isLost)))
+      // The longest arrow of a broadcast can carry its label.
+      return end ? spans.reduce((a, b) => (b.right - b.left > a.right - a.left ? b : a)) : []
+    })
+    xs = satisfyDemands([...demands, ...labels], lanes.length)
+    if (margins[0] + (xs.at(-1) ?? 0) + margins[1] <= WIDTH.most) break
+  }
+  const spare = (WIDTH.spread - margins[0] - margins[1] - (xs.at(-1) ?? 0)) / Math.max(1, xs.length - 1)
+  xs = xs.map((at, i) => Math.round(margins[0] + at + i * Math.max(0, Math.min(MAX_SPREAD, spare))))
+  const x = (node: string): number => xs[indexes.get(node)!]
+  const labelLines = groups.flatMap((group) => {
+    const [{ text, end }] = group
+    const fits = ({ from, to, isLost }: Arrow): boolean =>
+      measure(text) + getPadding(isLost) <= Math.abs(x(to) - x(from)) + 1
+    const isWhole = end ? group.some(fits) : measure(text) <= MAX_BOX_WIDTH
+    const lines = isWhole ? [text] : breakLabel(text)
+    return group.map((arrow) => [arrow, lines] as const)
+  })
+  const width = Math.max(WIDTH.least, Math.ceil((xs.at(-1) ?? 0) + margins[1]))
+  return { x, width, labelLines: new Map(labelLines) }
+}
+
+/** The arrow of a lost message ends before its lane. */
+const getPadding = (isLost: boolean): number => LABEL_PADDING + (isLost ? 20 : 0)
+
+/** Returns how far the texts of each lane reach to either side, and the distances that these texts need. */
+function measureLanes(
+  { lanes, rows, arrows }: Figure,
+  between: (a: string, b: string, width: number) => Demand,
+): { reaches: number[]; demands: Demand[] } {
+  const widthOf = ({ lines }: Pick<Row, 'lines'>): number => wrapBox(lines).width
+  const byNode = groupBy(rows, ({ node }) => node)
+  const heads = lanes.map(({ id, role, state }) =>
+    Math.min(MAX_NAME_WIDTH, Math.max(measure(id, true), measure(role), widthOf({ lines: state }))),
+  )
+  const reaches = lanes.map(
+    ({ id }, i) => (byNode.get(id) ?? []).reduce((most, row) => Math.max(most, widthOf(row)), heads[i]) / 2,
+  )
+  const neighbours = lanes.slice(1).map(({ id }, i) => {
+    const widths = [MIN_LANE_GAP, (heads[i] + heads[i + 1]) / 2 + 12, reaches[i] + 16, reaches[i + 1] + 16]
+    return between(lanes[i].id, id, Math.max(...widths))
+  })
+  // The boxes of the receivers of a broadcast stand side by side.
+  const receivers = groupByLabel({ lanes, arrows }).flatMap((group) =>
+    group.slice(1).flatMap(({ to, end }, i) => {
+      const widths = [end, group[i].end].map((row) => (row ? widthOf(row) : 0))
+      return widths.includes(0) || to === group[i].to
+        ? []
+        : between(to, group[i].to, (widths[0] + widths[1]) / 2 + 8)
+    }),
+  )
+  return { reaches, demands: [...neighbours, ...receivers] }
+}
+
+/** Returns the distance of each lane from the first one. */
+function satisfyDemands(demands: readonly Demand[], count: number): number[] {
+  const gaps = Array.from({ length: count }, () => 0)
+  const sum = (left: number, right: number): number => gaps.slice(left, right).reduce((a, b) => a + b, 0)
+  for (const { left, right, width } of demands.toSorted((a, b) => a.right - a.left - (b.right - b.left))) {
+    const missing = Math.max(0, width - sum(left, right))
+    for (let i = left; i < right; i++) gaps[i] += missing / (right - left)
+  }
+  return gaps.map((_, i) => sum(0, i))
+}

@@ -1,0 +1,73 @@
+/** Finds the steps in which servers add, replace or remove the entries of their logs, or learn that an entry is final. */
+import type { ViewStatus } from '../../../engine/trace/process-log.js'
+import { isLogFieldName } from '../../../engine/trace/replicated-log.js'
+import type { Change } from '../causes/changes.js'
+import type { Steps, TraceStep } from '../causes/steps.js'
+import type { StatusChange } from './statuses.js'
+
+/** A longer decision is named without its content. */
+const MAX_DECISION_LENGTH = 18
+
+type Entries = ViewStatus['entries']
+
+/** Returns the text of each change of a log, such as `adds entry 2: x=1`. The log is that of `toView`, or else a list with a name such as `log`. */
+export function findLogChanges(
+  { all, serverIds }: Steps,
+  statuses: ReadonlyMap<TraceStep, StatusChange>,
+): Map<TraceStep, string> {
+  const texts = new Map<TraceStep, string>()
+  const views = new Map<string | undefined, ViewStatus>()
+  /** The entries whose content a text has shown. */
+  const known = new Set<string>()
+  for (const step of all.filter(({ event }) => serverIds.has(event.node))) {
+    const { event, status, changes, isFirstView } = step
+    const { entries: before = [], decision } = views.get(event.node) ?? {}
+    if (status) views.set(event.node, status)
+    // A server that starts only reads its log.
+    if (event.kind === 'start' || isFirstView) continue
+    const hasView = before.length > 0 || (status?.entries.length ?? 0) > 0
+    const text = hasView ? status && compareEntries(before, status.entries, known) : describeChanges(changes)
+    // The first server that decides has a change of status instead.
+    const isLearned = status?.decision !== decision && statuses.get(step)?.isMinor !== false
+    const whole = text || (isLearned && status?.decision && shortenDecision(status.decision))
+    if (whole) texts.set(step, whole)
+  }
+  return texts
+}
+
+const shortenDecision = (text: string): string =>
+  text.length > MAX_DECISION_LENGTH ? text.split(': ')[0] : text
+
+const toKey = ({ index, term, text }: Entries[number]): string => `${index} ${term} ${text}`
+
+const nameRange = (first: number, last: number): string =>
+  first === last ? `entry ${first}` : `entries ${first}–${last}`
+
+/** A view may show only the last entries, so those that vanish from its beginning are no change. */
+function compareEntries(before: Entries, now: Entries, known: Set<string>): string | undefined {
+  const [last, newest] = [before.at(-1)?.index, now.at(-1)]
+  if (newest === undefined) return undefined
+  const old = new Map(before.map((entry) => [entry.index, toKey(entry)]))
+  const replaced = now.find((entry) => old.has(entry.index) && old.get(entry.index) !== toKey(entry))
+  const end = newest.index!
+  if (!replaced && last !== undefined && end <= last)
+    return end < last ? `removes ${nameRange(end + 1, last)}` : undefined
+  const first = replaced?.index ?? (last === undefined ? now[0].index! : last + 1)
+  const content = first === end && !known.has(toKey(newest)) ? `: ${newest.text}` : ''
+  known.add(toKey(newest))
+  return replaced
+    ? `replaces ${nameRange(first, Math.max(end, last!))}${content}`
+    : `adds ${nameRange(first, end)}${content}`
+}
+
+/** Describes the changes of a log among fields. Its indexes are unknown, because a list may begin at any one. */
+function describeChanges(changes: readonly Change[]): string | undefined {
+  const own = changes.filter(({ path, kind, index, from, to }) => {
+    const list = /^[^[]*/.exec(path)![0]
+    const isElement = list !== path || (kind !== 'set' && (index !== undefined || Array.isArray(to ?? from)))
+    return isElement && list.split('.').some(isLogFieldName)
+  })
+  if (own.length === 0) return undefined
+  const isOnly = (wanted: Change['kind']): boolean => own.every(({ kind }) => kind === wanted)
+  return isOnly('add') ? 'log grows' : isOnly('remove') ? 'log shrinks' : 'log is rewritten'
+}
