@@ -32,6 +32,7 @@ const inBrowser = [
   'studio/test/live.test.ts',
   'studio/test/course.test.ts',
   'studio/test/inspector.test.ts',
+  'studio/test/report-page.test.ts',
   'test/services/races/chromium.test.ts',
 ]
 

@@ -12,6 +12,7 @@ import { formatOutcome, formatRequest } from '../operations.js'
 import { abbreviate } from '../values.js'
 import { continuesCause } from './dependencies.js'
 import type { Line } from './figure.js'
+import { losesEntries } from './log-changes.js'
 import { formatFields, formatLabel, labelProgramMessage } from './message-label.js'
 import { type FaultPayload, isFirstStart, type Scene } from './scene.js'
 
@@ -129,10 +130,7 @@ export class BoxWriter {
     if (events.length > 0) return events.findLast((text) => transition || !ROUTINE_NOTE.test(text)) ?? ''
     const log = this.scene.logChanges.get(step) ?? ''
     // Of a failure, the usual progress of a log is clear from the messages.
-    const logText =
-      this.scene.explanation && !/^(?:replaces|removes|log (?:shrinks|is))/.test(log) && step.received
-        ? ''
-        : log
+    const logText = this.scene.explanation && !losesEntries(log) && step.received ? '' : log
     if (this.withViews.has(step.event.node))
       return this.isExplaining(step) && !statuses.get(step)?.decision ? this.describeView(step) : logText
     const note = hasRoles ? undefined : step.results.findLast(({ kind }) => kind === 'note')

@@ -191,6 +191,7 @@ function toArrow(
     start: departure ?? rowOf.get(sender),
     end: isLost ? { event: arrival, node: to, lines: [] } : rowOf.get(receiver),
     isLost,
+    isRepeat: repeat !== undefined,
     text: `${labelOf(message)}${repeat ? ' again' : ''}`,
     title: `${from} → ${to}: ${texts.message(message)}${isLost ? ` (${describeDrop(arrival)})` : ''}`,
     step: (isLost || !rowOf.has(receiver) ? sender : receiver)?.event.id,

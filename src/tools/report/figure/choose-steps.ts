@@ -29,7 +29,7 @@ const STEERED_EVENTS = new Map([
 
 export interface Choice {
   readonly steps: ReadonlySet<TraceStep>
-  /** The responses in the table that arrive after their quorum. They get a dot and no arrow. */
+  /** The minor steps of the table that get a dot and no arrow: responses after their quorum, and messages without an effect that would cross many others. */
   readonly dots: ReadonlySet<TraceStep>
   readonly lanes: readonly string[]
   /** Whether these are all steps of the period. */
@@ -203,17 +203,21 @@ function addExplainingSteps(
  * @param needsAll - whether the steps that do not fit are added too, with at most their senders
  */
 function addListedSteps(
-  { ranked, pinned, isLate }: Explanation,
+  { ranked, pinned, isLate, isClock }: Explanation,
   selection: Selection,
   most: number,
   needsAll: boolean,
 ): void {
-  const steps = ranked.filter(
-    (step) => !selection.dependencies.isSurplus(step) || pinned.has(step) || isLate(step.received!),
-  )
+  const isNeeded = (step: TraceStep): boolean =>
+    pinned.has(step) || step.received === undefined || isLate(step.received)
+  const steps = ranked.filter((step) => isNeeded(step) || !selection.dependencies.isSurplus(step))
   for (const step of steps) selection.add(withResponses(step), { depth: DEPTH.other, most, crossings: 2 })
-  for (const step of needsAll ? steps : [])
-    if (!selection.add([step], { depth: 1, crossings: 2 })) selection.add([step], { depth: 0 })
+  const hasEffect = (step: TraceStep): boolean =>
+    changesSomething({ ...step, changes: step.changes.filter((change) => !isClock(change)) })
+  for (const step of needsAll ? steps : []) {
+    const limits = isNeeded(step) || hasEffect(step) ? { depth: 0 } : { depth: 0, crossings: 2 }
+    if (!selection.add([step], { depth: 1, crossings: 2 })) selection.add([step], limits)
+  }
 }
 
 /** Adds the other receivers of each broadcast, unless their arrows cross many others. The figure then shows only that these were sent. */
@@ -256,10 +260,10 @@ function addRounds(steps: readonly TraceStep[], selection: Selection, most: numb
   return undefined
 }
 
-function isConnected(step: TraceStep, { dependencies, steps }: Selection): boolean {
+function isConnected(step: TraceStep, { dependencies, steps, inPeriod }: Selection): boolean {
   const { received, sent } = step
   const cause = dependencies.findCause(step)
   return cause
-    ? steps.has(cause) || received?.isOfProgram === true
+    ? steps.has(cause) || !inPeriod.has(cause) || received?.isOfProgram === true
     : received !== undefined || sent.length > 0
 }

@@ -58,7 +58,7 @@ export function groupByLabel({ lanes, arrows }: Pick<Figure, 'lanes' | 'arrows'>
     const stubs = all.filter(({ text }) => whole.every((other) => other.text !== text))
     const sides = isUniform(whole)
       ? [whole]
-      : [...groupBy(whole, (one) => `${goesRight(one)} ${one.isLost}`).values()]
+      : [...groupBy(whole, (one) => `${goesRight(one)} ${one.isLost} ${one.isRepeat}`).values()]
     return [
       ...sides.flatMap((side) => (isUniform(side) ? [side] : side.map((one) => [one]))),
       ...groupBy(stubs, ({ text }) => text).values(),

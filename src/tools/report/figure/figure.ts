@@ -44,6 +44,8 @@ export interface Arrow {
   /** Absent if the figure does not show its arrival. */
   readonly end: Row | undefined
   readonly isLost: boolean
+  /** Whether it is a duplicate or a retransmission. */
+  readonly isRepeat: boolean
   readonly text: string
   /** The description of the whole message. */
   readonly title: string

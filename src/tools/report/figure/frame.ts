@@ -3,7 +3,7 @@ import { groupBy } from '../values.js'
 import { type Columns, GUTTER, wrapBox } from './columns.js'
 import type { Arrow, Figure, Line, Row } from './figure.js'
 import { LINE_HEIGHT, type Segment } from './geometry.js'
-import { CROSS_REACH, HEAD_CLEARANCE, Router, STUB } from './routes.js'
+import { COST, CROSS_REACH, HEAD_CLEARANCE, Router, STUB } from './routes.js'
 import { TimeAxis, type TimeLabel } from './time-axis.js'
 
 /** The height of the title and the names of the lanes. All lengths are in px. */
@@ -12,7 +12,7 @@ export const TOP = 92
 const MIN_DROP = 24
 const MAX_FAN_DROP = 84
 /** The distance by which an arrival may move down to keep its arrow clear of others, and the size of each move. */
-const MAX_SHIFT = 120
+const MAX_SHIFT = 72
 const SHIFT = 3
 /** After a pause of this length, a row begins below everything earlier. */
 const MIN_PAUSE_MS = 20
@@ -106,7 +106,11 @@ class RowPlacer {
       router.addBox({ x: columns.x(row.node), width, top, bottom: leaving.length > 0 ? out + 4 : bottom })
     if (leaving.length > 0 || (width === 0 && !arrow && row.node)) router.addTail([columns.x(row.node!), out])
     // A cross takes no room on its lane.
-    if (!arrow?.isLost) this.free.set(row.node, this.placeStubs(leaving, out) + (leaving.length > 0 ? 12 : 8))
+    if (!arrow?.isLost)
+      this.free.set(
+        row.node,
+        this.placeStubs(leaving, out) + (leaving.length > 0 ? 18 : width > 0 || arrow ? 8 : 14),
+      )
     this.y = y
     this.previous = row
   }
@@ -136,13 +140,19 @@ class RowPlacer {
 
   /** Routes an arrow, and returns the height of its arrival: the first from `least` on at which it is clear of the others. */
   private placeArrival(arrow: Arrow, least: number): number {
+    const { router } = this
     let best = { y: least, cost: Infinity, route: [] as Segment[] }
-    for (let shift = 0; shift <= MAX_SHIFT && shift < best.cost; shift += SHIFT) {
-      const route = this.router.route(arrow, this.findDeparture(arrow), least + shift)
-      const cost = shift + this.router.rate(arrow, route)
+    const routeAt = (shift: number): Segment[] =>
+      router.route(arrow, this.findDeparture(arrow), least + shift)
+    const consider = (shift: number, route: Segment[]): void => {
+      const cost = shift + router.rate(arrow, route)
       if (cost < best.cost) best = { y: least + shift, cost, route }
     }
-    this.router.add(arrow, best.route)
+    for (let shift = 0; shift <= MAX_SHIFT && shift < best.cost; shift += SHIFT)
+      consider(shift, routeAt(shift))
+    for (let shift = 0; shift <= MAX_SHIFT / 2 && shift + COST.bend < best.cost; shift += 4 * SHIFT)
+      for (const route of router.listDetours(routeAt(shift))) consider(shift, route)
+    router.add(arrow, best.route)
     return best.y
   }
 

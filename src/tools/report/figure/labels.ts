@@ -179,8 +179,8 @@ function listStubCandidates([[x1, y1], [x2, y2]]: Segment, widths: readonly numb
   const side = Math.sign(x2 - x1)
   return [0, -6, 6].flatMap((shift) =>
     [
-      { edge: x2 + side * 6, y: y2, way: side, cost: 0 },
-      { edge: x1 + side * 8, y: y2 + 14, way: side, cost: 2 },
+      { edge: x2 + side * 8, y: y2, way: side, cost: 0 },
+      { edge: x1 + side * 8, y: y2 + 16, way: side, cost: 2 },
       { edge: x1 - side * 10, y: y1 + 12, way: -side, cost: 3 },
     ].map(({ edge, y, way, cost }) => ({
       lines: widths.map((width, i) =>
@@ -216,11 +216,14 @@ function listCandidates(segment: Segment, widths: readonly number[]): Candidate[
         toLevelLine(side > 0 ? x + gap : x - gap - width, y - height / 2 + i * LINE_HEIGHT, width),
       )
     return [
-      ...(Math.abs(dy) < 0.7 && overhang < widest / 2 ? [10 + height, -11] : []).map((above) => ({
+      ...(Math.abs(dy) < 0.78 && overhang < widest / 2 ? [10 + height, -11] : []).map((above) => ({
         lines: sloped(above),
         cost: cost + overhang + (above > 0 ? 0 : 1.5),
       })),
-      ...(Math.abs(dy) > 0.55 ? [1, -1] : []).map((side) => ({ lines: level(side), cost: cost + 3 })),
+      ...(Math.abs(dy) > 0.6 && cost < 0.3 ? [1, -1] : []).map((side) => ({
+        lines: level(side),
+        cost: cost + 3,
+      })),
     ]
   })
 }

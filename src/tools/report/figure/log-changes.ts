@@ -60,14 +60,20 @@ function compareEntries(before: Entries, now: Entries, known: Set<string>): stri
     : `adds ${nameRange(first, end)}${content}`
 }
 
+const getListPath = ({ path }: Change): string => /^[^[]*/.exec(path)![0]
+
 /** Describes the changes of a log among fields. Its indexes are unknown, because a list may begin at any one. */
 function describeChanges(changes: readonly Change[]): string | undefined {
-  const own = changes.filter(({ path, kind, index, from, to }) => {
-    const list = /^[^[]*/.exec(path)![0]
-    const isElement = list !== path || (kind !== 'set' && (index !== undefined || Array.isArray(to ?? from)))
-    return isElement && list.split('.').some(isLogFieldName)
+  const own = changes.filter((change) => {
+    const isOfList = getListPath(change) !== change.path || Array.isArray(change.to ?? change.from)
+    return isOfList && getListPath(change).split('.').some(isLogFieldName)
   })
   if (own.length === 0) return undefined
   const isOnly = (wanted: Change['kind']): boolean => own.every(({ kind }) => kind === wanted)
-  return isOnly('add') ? 'log grows' : isOnly('remove') ? 'log shrinks' : 'log is rewritten'
+  const name = getListPath(own[0]).split('.').find(isLogFieldName)
+  return `${name} ${isOnly('add') ? 'grows' : isOnly('remove') ? 'shrinks' : 'changes'}`
 }
+
+/** Returns whether the text of a change says that a log loses entries, or may do so. */
+export const losesEntries = (text: string): boolean =>
+  /^(?:replaces|removes) | (?:shrinks|changes)$/.test(text)

@@ -10,7 +10,12 @@ export const CROSS_REACH = 4
 /** The size of the stub of a message whose arrival is not shown. */
 export const STUB = { width: 40, height: 14 }
 /** The costs of the flaws of a route, as the height that a figure may spend to avoid one. */
-const COST = { collision: 200, bend: 26, tail: 60 }
+export const COST = { collision: 200, bend: 40, tail: 60 }
+
+/** The corners of detours: their place along the straight line, and their distance below it. */
+const DETOURS = [14, -14, 30, -30, 56, -56].flatMap((offset) =>
+  [0.5, 0.75, 0.25].map((part) => [part, offset]),
+)
 
 export interface Box {
   readonly x: number
@@ -53,6 +58,8 @@ export class Router {
     this.routes.set(arrow, route)
     const head = getHead(arrow, route)
     this.heads.add(head, head[0][1], head[1][1])
+    // Two arrows with one corner could not be told apart.
+    for (const [corner] of route.slice(1)) this.addTail(corner)
     for (const line of route) this.lines.add(line, line[0][1], line[1][1])
   }
 
@@ -78,6 +85,23 @@ export class Router {
       if (corner) segments.push([point, (point = corner)])
     }
     return [...segments, [point, finish]]
+  }
+
+  /** Returns the routes that have the ends of another one, and one bend above or below the straight line. */
+  listDetours(route: readonly Segment[]): Segment[][] {
+    const [start, finish] = [route[0][0], route.at(-1)![1]]
+    return DETOURS.flatMap(([part, offset]) => {
+      const [x, y] = along([start, finish], part)
+      const corner: Point = [x, y + offset]
+      return corner[1] < start[1] || corner[1] > finish[1]
+        ? []
+        : [
+            [
+              [start, corner],
+              [corner, finish],
+            ] as Segment[],
+          ]
+    })
   }
 
   /** Returns the cost of a route. An arrow that runs through the head or the tail of another one seems to be a part of it. */

@@ -28,7 +28,7 @@ export class Selection {
   /** The order of the lanes, on which crossings depend. */
   lanes: readonly string[] = []
   readonly dependencies: Dependencies
-  private readonly inPeriod: ReadonlySet<TraceStep>
+  readonly inPeriod: ReadonlySet<TraceStep>
 
   constructor(private readonly scene: Scene) {
     this.inPeriod = new Set(scene.steps)

@@ -18,7 +18,7 @@ export const inspectorStyle = `
 .source .line { display: flex; border-left: 4px solid transparent; tab-size: 2 } .source .number { flex: none; width: 42px; padding-right: 10px; color: var(--soft); text-align: right; user-select: none }
 .source .line.effect { border-color: var(--accent); background: color-mix(in srgb, var(--accent) 12%, var(--card)) } .source .line.caller { border-color: var(--accent) } .source .line.assignment { border-color: var(--accent); background: var(--marked) }
 .source :is(.effect, .assignment) .number { color: var(--ink) } .source .current .number { font-weight: bold; text-decoration: underline }
-.source .code { padding-left: 4em; text-indent: -4em } .source .code i { display: inline-block; text-indent: 0; margin-left: 14px; padding: 0 6px; border-radius: 8px; background: var(--card); color: var(--accent); font: 11.5px/1.4 ui-sans-serif, system-ui, sans-serif; user-select: none }
+.source .code { padding-left: 4em; text-indent: -4em } .source .code i { display: inline-block; text-indent: 0; margin-left: 14px; padding: 0 6px; border-radius: 8px; background: var(--card); color: var(--accent); font: 12px/1.4 ui-sans-serif, system-ui, sans-serif; user-select: none }
 .code .keyword { color: light-dark(#7a1f8f, #d9a9f2) } .code .string { color: light-dark(#9a3412, #f2b380) } .code .literal { color: light-dark(#11603a, #8fd9ab) } .code .call { color: light-dark(#1c4f94, #9cc4f5) } .code .comment { color: light-dark(#565d51, #b9c0b6); font-style: italic }
 @media (max-width: 700px) { .inspector { grid-template: none / minmax(0, 1fr) !important; height: auto !important } .inspector > [role=group] { max-height: 50vh } }
 `

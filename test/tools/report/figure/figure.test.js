@@ -3,6 +3,8 @@ import { callers, constant, ensure, nemesis, run, scenario, story } from 'seedbe
 import { toMermaid, toSvg } from 'seedbed/report'
 import { describe, expect, it } from 'vitest'
 import { buildFigure } from '../../../../src/tools/report/figure/build-figure.js'
+import { getHead } from '../../../../src/tools/report/figure/routes.js'
+import { explainRun } from '../../../../src/tools/report/causes/explanation.js'
 import { isWithin, LINE_HEIGHT } from '../../../../src/tools/report/figure/geometry.js'
 import { layOut } from '../../../../src/tools/report/figure/layout.js'
 
@@ -46,6 +48,17 @@ const elections = ({ count = 3, lastTerm = Infinity, word = 'a', faults = nemesi
 
 const traced = (subject, seed = 1) => run(subject, { seed, trace: true, quiet: true })
 const quiet = nemesis({ only: ['latency'] })
+
+/** Returns a scenario without faults, whose messages take 5 ms. */
+const plain = (process, count, duration = 50) =>
+  scenario({
+    name: 'plain',
+    servers: { count, process },
+    network: { latency: constant(5) },
+    faults: [],
+    duration,
+    checks: [],
+  })
 
 /** Returns what is untrue in a figure. It reads only the events of the trace. */
 function findUntruths({ rows, arrows, lanes }, trace) {
@@ -97,26 +110,41 @@ describe('the figure of a generated run', () => {
     lastTerm: fc.constantFrom(2, 4, Infinity),
   })
 
-  it('has only real messages with their ends and fates, in the order of their events', async () => {
-    let [arrows, losses, failures] = [0, 0, 0]
-    const property = fc.asyncProperty(shape, fc.nat(), options, async (parts, seed, chosen) => {
-      const result = await traced(elections(parts), seed)
-      const figure = buildFigure(result, chosen.most === Infinity ? { ...chosen, to: 200 } : chosen)
-      expect(findUntruths(figure, result.trace)).toEqual([])
-      const { places, routes, labels } = layOut(figure)
-      const byEvent = [...places].sort(([a], [b]) => a.event.id - b.event.id).map(([, { y }]) => y)
-      expect(byEvent).toEqual(byEvent.toSorted((a, b) => a - b))
-      expect([...routes.values()].flat().filter(([[, y1], [, y2]]) => y2 < y1)).toEqual([])
-      const touches = ({ line }, i) =>
-        labels.slice(0, i).some((other) => isWithin(line, other.line, LINE_HEIGHT))
-      expect(labels.filter(touches)).toEqual([])
-      arrows += figure.arrows.length
-      losses += figure.arrows.filter(({ isLost }) => isLost).length
-      failures += Number(result.verdict === 'fail')
-    })
-    await fc.assert(property, { seed: 153, numRuns: Number(process.env.FIGURE_CASES ?? 30) })
-    expect(Math.min(arrows / 100, losses, failures)).toBeGreaterThan(2)
-  })
+  it(
+    'has only real messages with their ends and fates, in the order of their events',
+    { tags: ['long'] },
+    async () => {
+      let [arrows, losses, failures] = [0, 0, 0]
+      const property = fc.asyncProperty(shape, fc.nat(), options, async (parts, seed, chosen) => {
+        const result = await traced(elections(parts), seed)
+        const figure = buildFigure(result, chosen.most === Infinity ? { ...chosen, to: 200 } : chosen)
+        expect(findUntruths(figure, result.trace)).toEqual([])
+        const { places, routes, labels, times, notes } = layOut(figure)
+        const byEvent = [...places].sort(([a], [b]) => a.event.id - b.event.id).map(([, { y }]) => y)
+        expect(byEvent).toEqual(byEvent.toSorted((a, b) => a - b))
+        expect([...routes.values()].flat().filter(([[, y1], [, y2]]) => y2 < y1)).toEqual([])
+        const touches = ({ line }, i) =>
+          labels.slice(0, i).some((other) => isWithin(line, other.line, LINE_HEIGHT - 0.1))
+        expect(labels.filter(touches)).toEqual([])
+        const lines = [...routes.values()].flat()
+        const isCrossed = ({ line, text }) =>
+          !/^\[\d+\]$/.test(text) && lines.some((one) => isWithin(line, one, 8))
+        expect(labels.filter(isCrossed)).toEqual([])
+        expect(notes.filter((note) => figure.arrows.every(({ text }) => text !== note))).toEqual([])
+        const readTime = (y) => times.reduce((a, b) => (Math.abs(b.y - y) < Math.abs(a.y - y) ? b : a)).at
+        const arrivals = figure.arrows.flatMap(({ end, isLost }) => (end && !isLost ? end : []))
+        expect(arrivals.map((row) => readTime(places.get(row).y))).toEqual(
+          arrivals.map(({ event }) => Math.round(event.at)),
+        )
+        expect(times.filter(({ y }, i) => i > 0 && y - times[i - 1].y < 15)).toEqual([])
+        arrows += figure.arrows.length
+        losses += figure.arrows.filter(({ isLost }) => isLost).length
+        failures += Number(result.verdict === 'fail')
+      })
+      await fc.assert(property, { seed: 153, numRuns: Number(process.env.FIGURE_CASES ?? 30) })
+      expect(Math.min(arrows / 100, losses, failures)).toBeGreaterThan(2)
+    },
+  )
 
   it('is caught by this judge if an arrow has another fate or end', async () => {
     const result = await traced(elections({ faults: quiet }))
@@ -152,6 +180,93 @@ describe('a figure', () => {
     expect(votes).toHaveLength(3)
     expect(caption).toMatch(/Shows \d+ of the \d+ messages in this time, selected to explain the violation/)
     expect(toMermaid(result)).toContain(caption.split('.')[1])
+  })
+
+  it('of a failure has a mark for each step of the table', async () => {
+    const result = await traced(elections({ count: 5, lastTerm: 3 }))
+    const svg = toSvg(result)
+    const { shown } = explainRun(result)
+    expect(shown.length).toBeGreaterThan(20)
+    expect(shown.filter(({ event }) => !svg.includes(`data-step="${event.id}"`))).toEqual([])
+  })
+
+  it.each([4, 5, 7])(
+    "keeps the arrows of a broadcast among %i servers out of each other's heads",
+    async (count) => {
+      const process = (env) => ({
+        start: () =>
+          env.id === 'n1' && env.peers.forEach((peer) => env.send(peer, { type: 'a long question' })),
+        receive: (_, from) => env.id !== 'n1' && env.send(from, { type: 'an even longer response to it' }),
+      })
+      const { routes } = layOut(buildFigure(await traced(plain(process, count)), {}))
+      const hits = [...routes].filter(([arrow, own]) =>
+        [...routes.values()].some(
+          (other) => other !== own && other.some((line) => isWithin(line, getHead(arrow, own), 6)),
+        ),
+      )
+      expect([routes.size, hits]).toEqual([2 * (count - 1), []])
+    },
+  )
+
+  it('heads a lane with a role, and shows a passing state below it', async () => {
+    const roles = {
+      n1: ['follower', 'leader'],
+      n2: ['participant', 'prepared'],
+      n3: ['cache'],
+      n4: ['idle', 'busy'],
+    }
+    const process = (env) => ({
+      role: roles[env.id][0],
+      start: () => (env.setTimer('change', 5), env.setTimer('talk', 20)),
+      timeout(name) {
+        if (name === 'change') this.role = roles[env.id].at(-1)
+        else env.send(env.peers[0], { type: 'hello' })
+      },
+      receive() {},
+    })
+    const { lanes } = buildFigure(await traced(plain(process, 4)), { from: 10, nodes: Object.keys(roles) })
+    expect(lanes.map(({ role, state }) => [role, ...state.map(({ text }) => text)])).toEqual([
+      ['leader'],
+      ['participant', 'prepared'],
+      ['cache'],
+      ['server', 'busy'],
+    ])
+  })
+
+  it.each([
+    [true, ['adds entry 1: a', 'adds entries 2–3', 'replaces entries 2–3: x', 'removes entry 2']],
+    [false, ['log grows', 'log grows', 'log changes', 'log shrinks']],
+  ])('shows each change of a log, with a view: %s', async (hasView, texts) => {
+    const versions = ['a', 'abc', 'ax', 'a']
+    const process = (env) => ({
+      role: 'follower',
+      log: [],
+      start: () => [1, 2, 3, 4, 5].forEach((n) => env.setTimer(String(n), 5 * n)),
+      timeout(name) {
+        if (name === '5') this.role = 'leader'
+        else this.log = [...versions[name - 1]].map((text, i) => ({ text, index: i + 1 }))
+      },
+      ...(hasView && {
+        toView() {
+          return { role: this.role, log: this.log }
+        },
+      }),
+    })
+    const { rows } = buildFigure(await traced(plain(process, 1)), { most: 9 })
+    expect(rows.slice(0, 4).map(({ lines }) => lines.at(-1).text)).toEqual(texts)
+  })
+
+  it('of a story goes on until its script ends, and no further, wherever it begins', async () => {
+    const process = (env) => ({
+      start: () => env.id === 'n1' && env.send('n2', { type: 'ball' }),
+      receive: (ball, from) => env.send(from, ball),
+    })
+    const result = await traced(story(plain(process, 2, 1_000), (sim) => sim.advance(402)))
+    for (const options of [{}, { from: 300 }]) {
+      const { rows, caption } = buildFigure(result, options)
+      expect([rows.at(-1).event.at, caption]).toEqual([400, expect.stringContaining('ends with the script')])
+    }
+    expect(buildFigure(result, { most: 30 }).caption).toContain('Later steps are omitted.')
   })
 
   it('of one instant names one time, and keeps a label that Mermaid would take for a directive', async () => {

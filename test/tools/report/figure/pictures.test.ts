@@ -18,8 +18,10 @@ import { registerClient } from 'seedbed/protocols/register'
 import { Context, success } from 'seedbed/protocols/service'
 import { twoPhaseCommit } from 'seedbed/protocols/two-phase-commit'
 import { toSvg } from 'seedbed/report'
+import { scenarios } from 'seedbed/scenarios'
 import { expect, it } from 'vitest'
 import { root } from '../../../../scripts/entries.mjs'
+import { buildFigure } from '../../../../src/tools/report/figure/build-figure.js'
 
 const election = story(
   scenario({
@@ -101,7 +103,13 @@ const outage = story(
 it.each<[Scenario, string[]]>([
   [
     election,
-    ['requestVote(term 1)', 'requestVoteReply(term 1, yes)', 'leader, term 1', 'commits entry 1: x=1'],
+    [
+      'requestVote(term 1)',
+      'requestVoteReply(term 1, yes)',
+      'leader, term 1',
+      'adds entry 1',
+      'commits entry 1: x=1',
+    ],
   ],
   [synod, ['prepare(ballot 1.n1)', 'promise(ballot 1.n1)', 'accept(red in 1.n1)', 'chosen: red']],
   [commit, ['prepare', 'vote(yes)', 'decides commit', 'decision(commit)', 'committed']],
@@ -117,3 +125,19 @@ it.each<[Scenario, string[]]>([
   for (const text of texts) expect(svg).toContain(`>${text}</text>`)
   await expect(svg).toMatchFileSnapshot(`${root}docs/pictures/${subject.name}.svg`)
 })
+
+it.each([
+  ['two-phase-commit', /^(?:committed|aborted)$/],
+  ['paxos-registers', /^chosen/],
+])(
+  'the figure of %s draws a round until it has ended at all its nodes',
+  { tags: ['long'] },
+  async (name, end) => {
+    const subject = scenarios.find((one) => one.name === name)!
+    const { rows } = buildFigure(await run(subject, { seed: 1, trace: true }), {})
+    const findNodes = (pattern: RegExp) =>
+      new Set(rows.flatMap(({ node, lines }) => (lines.some(({ text }) => pattern.test(text)) ? node : [])))
+    expect(findNodes(end).size).toBeGreaterThan(1)
+    expect([...findNodes(/^(?:prepared|phase 2)/)].filter((node) => !findNodes(end).has(node))).toEqual([])
+  },
+)
