@@ -43,9 +43,12 @@ export class BoxWriter {
   private readonly withRoles: ReadonlySet<string | undefined>
   /** The steps at the times that the violation names. */
   private readonly named: readonly TraceStep[]
+  /** The steps of the table, and the violating ones. */
+  private readonly listed: ReadonlySet<TraceStep>
 
   constructor(private readonly scene: Scene) {
     const { explanation } = scene
+    this.listed = new Set([...(explanation?.shown ?? []), ...scene.violating])
     this.named = explanation ? findStepsAtNamedTimes(explanation.shown, explanation.violation) : []
     this.withRoles = new Set([...scene.statuses.keys()].map(({ event }) => event.node))
     for (const step of scene.run.all) {
@@ -58,8 +61,8 @@ export class BoxWriter {
   describe(step: TraceStep, around: Surroundings): Line[] {
     const { event, ends } = step
     if (event.kind === 'fault') return this.describeFault(step)
-    const isListed = this.scene.explanation?.shown.includes(step) === true
-    if (isFirstStart(step) && !isListed && !this.scene.violating.has(step)) return []
+    const isListed = this.listed.has(step)
+    if (isFirstStart(step) && !isListed) return []
     const status = this.scene.statuses.get(step)
     const isOperation = event.kind === 'invoke' || ends !== undefined
     const strong = isOperation
@@ -128,14 +131,18 @@ export class BoxWriter {
       (event) => run.policyNotes.textOf(event)?.split(' · ')[0] || [],
     )
     if (events.length > 0) return events.findLast((text) => transition || !ROUTINE_NOTE.test(text)) ?? ''
-    const log = this.scene.logChanges.get(step) ?? ''
-    // Of a failure, the usual progress of a log is clear from the messages.
-    const logText = this.scene.explanation && !losesEntries(log) && step.received ? '' : log
+    const logText = this.describeLog(step)
     if (this.withViews.has(step.event.node))
       return this.isExplaining(step) && !statuses.get(step)?.decision ? this.describeView(step) : logText
     const note = hasRoles ? undefined : step.results.findLast(({ kind }) => kind === 'note')
     const { kind, data } = Object(note?.payload) as { readonly kind: string; readonly data?: unknown }
     return this.describeFields(step) || logText || (note ? formatLabel(kind, data, trace.nodeIds()) : '')
+  }
+
+  /** Of a failure, the usual progress of a log is clear from the messages. */
+  private describeLog(step: TraceStep): string {
+    const text = this.scene.logChanges.get(step) ?? ''
+    return this.scene.explanation && step.received && !losesEntries(text) ? '' : text
   }
 
   /** Returns whether the change of a step helps to explain the violation: the violation names it, it loses data, or the plan names its message. */

@@ -43,44 +43,55 @@ export function chooseSteps(
   { nodes, most }: FigureOptions,
   repetitions: ReadonlyMap<TraceStep, TraceStep[][]>,
 ): Choice {
-  const { steps, explanation, end } = scene
+  const { explanation } = scene
   const selection = new Selection(scene)
-  const page = explanation ? MAX_SIZE.failure : MAX_SIZE.beginning
-  const limit =
-    most ??
-    (explanation ? page : end === 'script' ? MAX_SIZE.script : end === 'option' ? MAX_SIZE.period : page)
+  const limit = most ?? getDefaultSize(scene)
   const isComplete = most === Infinity || isSmall(scene, limit)
   let cut: TraceStep | undefined
-  if (isComplete) for (const step of steps) selection.add([step], { depth: 0 })
+  if (isComplete) for (const step of scene.steps) selection.add([step], { depth: 0 })
   else if (explanation) addExplainingSteps(scene, explanation, selection, limit)
   else cut = addNotableSteps(scene, selection, limit)
-  const rest = cut ? addEndsOfRounds(scene, selection, cut, ROUND_END_FACTOR * limit) : new Set()
-  const isInReach = (step: TraceStep): boolean => isBefore(step, cut) || rest.has(step)
+  const room = cut ? ROUND_END_FACTOR * limit : limit
+  const isInReach = cut ? addEndsOfRounds(scene, selection, cut, room) : (): boolean => true
   selection.lanes = nodes ?? orderLanes(scene, selection.messages)
   if (!isComplete) {
     addBroadcasts(selection, isInReach)
     if (explanation) addListedSteps(explanation, selection, limit, most === undefined)
     else {
       const others = listOtherSteps(scene, selection, repetitions).filter(isInReach)
-      const last = Math.max(-1, ...[...selection.steps.keys()].map(({ event }) => event.id))
-      addRounds(others, selection, most ?? page)
-      // The period goes on after its last notable step. The timers of a protocol with roles then only keep it alive.
-      const tail = others.filter(
-        ({ event }) => event.id > last && !(scene.hasRoles && event.kind === 'timeout'),
-      )
-      const omitted = addRounds(tail, selection, cut ? ROUND_END_FACTOR * limit : limit)
+      const omitted = fillPeriod(scene, others, selection, { page: most ?? MAX_SIZE.beginning, room })
       cut ??= omitted
     }
     addBroadcasts(selection, isInReach)
   }
-  const dots = most === undefined ? explanation?.shown.filter((step) => !selection.steps.has(step)) : []
+  const steps = new Set(selection.steps.keys())
+  const listed = most === undefined && explanation ? explanation.shown : []
   return {
-    steps: new Set(selection.steps.keys()),
-    dots: new Set(dots),
+    steps,
+    dots: new Set(listed.filter((step) => !steps.has(step))),
     lanes: selection.lanes,
     cut,
     isComplete,
   }
+}
+
+function getDefaultSize({ explanation, end }: Scene): number {
+  if (explanation) return MAX_SIZE.failure
+  return end === 'script' ? MAX_SIZE.script : end === 'option' ? MAX_SIZE.period : MAX_SIZE.beginning
+}
+
+/** Fills a page with other steps. Those after the last selected step get all the room, because only they show how the period ends. Returns the first of these that does not fit. */
+function fillPeriod(
+  { hasRoles }: Scene,
+  others: readonly TraceStep[],
+  selection: Selection,
+  { page, room }: { readonly page: number; readonly room: number },
+): TraceStep | undefined {
+  const last = [...selection.steps.keys()].reduce((id, { event }) => Math.max(id, event.id), -1)
+  addRounds(others, selection, page)
+  // The timers of a protocol with roles then only keep it alive.
+  const tail = others.filter(({ event }) => event.id > last && !(hasRoles && event.kind === 'timeout'))
+  return addRounds(tail, selection, room)
 }
 
 function isSmall({ steps, labelOf, explanation }: Scene, most: number): boolean {
@@ -88,9 +99,6 @@ function isSmall({ steps, labelOf, explanation }: Scene, most: number): boolean 
   const messages = steps.flatMap(({ sent }) => sent).filter((message) => labelOf(message) !== undefined)
   return messages.length <= Math.min(most, MAX_UNFILTERED_MESSAGES[explanation ? 'failing' : 'passing'])
 }
-
-const isBefore = ({ event }: TraceStep, cut: TraceStep | undefined): boolean =>
-  event.id < (cut?.event.id ?? Infinity)
 
 /** Returns a function that recognises what a run is about: faults, operations, and changes of role, decision or log. Without roles and operations, any change counts. */
 function createNotableTest({
@@ -128,20 +136,28 @@ function addNotableSteps(scene: Scene, selection: Selection, most: number): Trac
   return undefined
 }
 
-/** Adds the notable steps after `cut` that the selected ones lead to, so that a round ends at all its nodes. Returns all steps that they lead to. */
-function addEndsOfRounds(scene: Scene, selection: Selection, cut: TraceStep, most: number): Set<TraceStep> {
+/**
+ * Adds the notable steps after `cut` that the selected ones lead to, so that a round ends at all its nodes. Returns a function that
+ * recognises the steps before `cut` and those of these rounds.
+ */
+function addEndsOfRounds(
+  scene: Scene,
+  selection: Selection,
+  cut: TraceStep,
+  most: number,
+): (step: TraceStep) => boolean {
+  const isEarlier = ({ event }: TraceStep): boolean => event.id < cut.event.id
   const isNotable = createNotableTest(scene)
-  const begun = new Set([...selection.steps.keys()])
+  const begun = new Set(selection.steps.keys())
   const reached = new Set<TraceStep>()
   for (const step of scene.steps) {
     const cause = selection.dependencies.findCause(step)!
     const follows = step.operation ? begun.has(step.operation) : begun.has(cause) || reached.has(cause)
     if (!follows) continue
-    if (isNotable(step) && !isBefore(step, cut) && !selection.add([step], { depth: DEPTH.notable, most }))
-      break
+    if (isNotable(step) && !isEarlier(step) && !selection.add([step], { depth: DEPTH.notable, most })) break
     reached.add(step)
   }
-  return reached
+  return (step) => isEarlier(step) || reached.has(step)
 }
 
 /** Returns the steps whose messages or timers the calls of a story have delivered, lost or ended. Each is the last one before the next call. */

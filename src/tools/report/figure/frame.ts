@@ -79,40 +79,44 @@ class RowPlacer {
   }
 
   place(row: Row): void {
-    const { columns, router } = this
-    const { lines, width } = wrapBox(
-      row.lines,
-      row.node === undefined ? columns.width - GUTTER - 26 : undefined,
-    )
+    const most = row.node === undefined ? this.columns.width - GUTTER - 26 : undefined
+    const { lines, width } = wrapBox(row.lines, most)
     const arrow = this.arriving.get(row)?.[0]
     const least = this.findTop(row, width, arrow)
     const y = arrow ? this.placeArrival(arrow, least) : least
     const top = y + (arrow && width > 0 ? 8 : 0)
-    const bottom = top + getBoxHeight(lines)
-    const leaving = this.leaving.get(row) ?? []
-    const gap = width > 0 ? 5 : arrow ? HEAD_CLEARANCE + 1 : 0
-    // The responses to a broadcast leave in their order, so that they do not cross.
-    const sibling = arrow && this.followsSibling(arrow) ? this.places.get(this.previous!) : undefined
-    const out = Math.max(
-      bottom + gap + (this.room.departures.get(row) ?? 0),
-      sibling?.y === y && sibling.width > 0 === width > 0 && leaving.length > 0 ? sibling.out : 0,
-    )
-    this.places.set(row, { y, top, bottom, out, lines, width })
-    // A message that is lost at once has no time of its own.
+    const box = { y, top, bottom: top + getBoxHeight(lines), lines, width }
+    const place = { ...box, out: this.findOut(row, box, arrow) }
+    this.places.set(row, place)
+    // A message that is lost at once has no time of its own, and its cross takes no room on a lane.
     if (!arrow?.isLost || row.event.at !== this.previous?.event.at)
-      this.axis.add(row.event.at, arrow || width === 0 ? y : y + 11)
-    if (width > 0) this.lastBoxes.set(row.node, row)
-    if (width > 0 && row.node !== undefined)
-      router.addBox({ x: columns.x(row.node), width, top, bottom: leaving.length > 0 ? out + 4 : bottom })
-    if (leaving.length > 0 || (width === 0 && !arrow && row.node)) router.addTail([columns.x(row.node!), out])
-    // A cross takes no room on its lane.
-    if (!arrow?.isLost)
-      this.free.set(
-        row.node,
-        this.placeStubs(leaving, out) + (leaving.length > 0 ? 18 : width > 0 || arrow ? 8 : 14),
-      )
+      this.axis.add(row.event.at, y + getTimeOffset(width, arrow))
+    if (!arrow?.isLost) this.occupy(row, place)
     this.y = y
     this.previous = row
+  }
+
+  /** Returns the height at which the messages of a row leave. The responses to a broadcast leave in their order, so that they do not cross. */
+  private findOut(row: Row, { y, bottom, width }: Omit<Place, 'out'>, arrow: Arrow | undefined): number {
+    const gap = width > 0 ? 5 : arrow ? HEAD_CLEARANCE + 1 : 0
+    const own = bottom + gap + (this.room.departures.get(row) ?? 0)
+    if (!arrow || !this.followsSibling(arrow) || !this.leaving.has(row)) return own
+    const sibling = this.places.get(this.previous!)!
+    return sibling.y === y && Math.sign(sibling.width) === Math.sign(width) ? Math.max(own, sibling.out) : own
+  }
+
+  /** Reserves the room of a row's box, departures or dot. */
+  private occupy(row: Row, { top, bottom, out, width }: Place): void {
+    const leaving = this.leaving.get(row) ?? []
+    const isSending = leaving.length > 0
+    const isDot = width === 0 && !isSending && !this.arriving.has(row)
+    if (width > 0) this.lastBoxes.set(row.node, row)
+    if (row.node !== undefined) {
+      const x = this.columns.x(row.node)
+      if (width > 0) this.router.addBox({ x, width, top, bottom: isSending ? out + 4 : bottom })
+      if (isSending || isDot) this.router.addTail([x, out])
+    }
+    this.free.set(row.node, this.placeStubs(leaving, out) + (isSending ? 18 : isDot ? 14 : 8))
   }
 
   finish(): Frame {
@@ -163,7 +167,7 @@ class RowPlacer {
     const least = Math.max(
       ...(node === undefined || isAfterPause ? [y + 12, ...free.values()] : [free.get(node) ?? 0]),
       free.get(undefined) ?? 0,
-      this.axis.findLeast(event.at) - (arrow || width === 0 ? 0 : 11),
+      this.axis.findLeast(event.at) - getTimeOffset(width, arrow),
       ...(width > 0 ? this.clearBoxes(row, width, arrow !== undefined) : []),
     )
     if (arrow === undefined) return Math.max(least, y + 10)
@@ -213,6 +217,10 @@ class RowPlacer {
     })
   }
 }
+
+/** Returns how far below its top a row has its time: beside its arrowhead, or else beside the first line of its box. */
+const getTimeOffset = (width: number, arrow: Arrow | undefined): number =>
+  arrow || width === 0 ? 0 : LINE_HEIGHT / 2 + 2
 
 /** Returns whether two messages of one step end in the same millisecond. */
 const arriveTogether = (a: Arrow, b: Arrow): boolean =>

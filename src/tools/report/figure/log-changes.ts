@@ -19,18 +19,20 @@ export function findLogChanges(
   const views = new Map<string | undefined, ViewStatus>()
   /** The entries whose content a text has shown. */
   const known = new Set<string>()
-  for (const step of all.filter(({ event }) => serverIds.has(event.node))) {
-    const { event, status, changes, isFirstView } = step
-    const { entries: before = [], decision } = views.get(event.node) ?? {}
-    if (status) views.set(event.node, status)
-    // A server that starts only reads its log.
-    if (event.kind === 'start' || isFirstView) continue
-    const hasView = before.length > 0 || (status?.entries.length ?? 0) > 0
-    const text = hasView ? status && compareEntries(before, status.entries, known) : describeChanges(changes)
+  const describe = (step: TraceStep, before: ViewStatus | undefined): string | undefined => {
+    const { status, changes } = step
+    const [old, now] = [before, status].map((view) => view?.entries ?? [])
+    const text = old.length + now.length > 0 ? compareEntries(old, now, known) : describeChanges(changes)
     // The first server that decides has a change of status instead.
-    const isLearned = status?.decision !== decision && statuses.get(step)?.isMinor !== false
-    const whole = text || (isLearned && status?.decision && shortenDecision(status.decision))
-    if (whole) texts.set(step, whole)
+    const isLearned = status?.decision !== before?.decision && statuses.get(step)?.isMinor !== false
+    return text ?? (isLearned && status?.decision ? shortenDecision(status.decision) : undefined)
+  }
+  for (const step of all.filter(({ event }) => serverIds.has(event.node))) {
+    const { event, status, isFirstView } = step
+    // A server that starts only reads its log.
+    const text = event.kind === 'start' || isFirstView ? undefined : describe(step, views.get(event.node))
+    if (status) views.set(event.node, status)
+    if (text) texts.set(step, text)
   }
   return texts
 }

@@ -39,7 +39,7 @@ const MAX_MOMENTS = 4
 
 /**
  * Returns the times that explain a run, in ms: the time of the violation, and the start of each operation that the violation names or that was
- * never answered. Without a violation, it is the middle of the most eventful part. Pass them as `traceAround` to `run`, so that a long run
+ * never answered. Without a violation, they are the start and the middle of the most eventful part. Pass them as `traceAround` to `run`, so that a long run
  * needs no more memory than a short one.
  *
  * @param around - a time to show instead of the violation, in ms
@@ -52,7 +52,7 @@ export function momentsOf(result: RunResult, around?: number): number[] {
   const [violation] = violations
   if (violation === undefined) {
     const { from, to } = focusOf(result)
-    return [(from + to) / 2]
+    return [0, (from + to) / 2]
   }
   const { at } = locateViolation(violation, history, end)
   const waiting = parseStall(violation)?.waiting ?? []

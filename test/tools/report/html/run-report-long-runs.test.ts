@@ -26,10 +26,14 @@ class Chatter {
 
 const chatter = scenario({
   name: 'chatter',
-  parameters: { ms: 1_000 },
-  build: ({ ms }) => ({
+  parameters: { ms: 1_000, crash: 200 },
+  build: ({ ms, crash }) => ({
     servers: { count: 2, process: Chatter },
-    faults: [at(200).crash('n2').until(300)],
+    faults: [
+      at(crash)
+        .crash('n2')
+        .until(crash + 100),
+    ],
     duration: ms,
     checks: [],
   }),
@@ -69,6 +73,12 @@ describe('the HTML report of a long run', () => {
       expect(Math.min(...(times as number[]))).toBeCloseTo(Math.max(0, around ?? 0), -2)
     },
   )
+
+  it('begins its figure with the run, although the faults come much later', async () => {
+    const options = { seed: 1, parameters: { ms: 20_000, crash: 15_000 } }
+    const traceAround = momentsOf(await run(chatter, options))
+    expect(runReport(await run(chatter, { ...options, trace: true, traceAround }))).toMatch(/>\d to \d+ of /)
+  })
 
   it('counts the omitted messages, and includes the command that shows them', () => {
     const { missing, messages, command, faults } = storyOf(runReport(long, { command: 'npx seedbed run x' }))
