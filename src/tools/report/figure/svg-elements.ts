@@ -44,9 +44,23 @@ export function tag(name: string, attributes: Attributes, content = ''): string 
   return `<${name}${pairs.join('')}${content === '' ? '/>' : `>${content}</${name}>`}`
 }
 
-export function path(points: readonly Point[], stroke: string, width: number, more: Attributes = {}): string {
-  const d = `M${points.map((point) => point.map(round).join(' ')).join('L')}`
-  return tag('path', { d, stroke, 'stroke-width': width, fill: 'none', ...more })
+/** The width of lines that have none of their own, px. */
+export const LINE_WIDTH = 1.5
+
+/** Returns the attribute `d` of a path that consists of some lines. */
+export const toPathData = (lines: readonly (readonly Point[])[]): string =>
+  lines.map((points) => `M${points.map((point) => point.map(round).join(' ')).join('L')}`).join('')
+
+export function path(
+  lines: readonly (readonly Point[])[],
+  stroke: string,
+  width = LINE_WIDTH,
+  more: Attributes = {},
+): string {
+  const own = width === LINE_WIDTH ? undefined : width
+  return lines.length === 0
+    ? ''
+    : tag('path', { d: toPathData(lines), stroke, 'stroke-width': own, fill: 'none', ...more })
 }
 
 /** Writes a text whose left end and middle are at a point. Its width is fixed, so that another font cannot make texts collide. */

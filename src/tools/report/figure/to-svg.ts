@@ -24,9 +24,11 @@ import {
   DARK_STYLE,
   escapeText,
   FIGURE_CLASS,
+  LINE_WIDTH,
   path,
   round,
   tag,
+  toPathData,
   write,
   writeCentred,
 } from './svg-elements.js'
@@ -74,7 +76,11 @@ export function toSvg(result: RunResult, options: FigureOptions = {}): string {
     ...drawLifelines(figure, layout),
     ...drawWalls(figure, layout),
     // A label hides the lifelines behind it, but no arrow.
-    ...labels.map(({ line }) => path(line, paper, LINE_HEIGHT - 2)),
+    path(
+      labels.map(({ line }) => line),
+      paper,
+      LINE_HEIGHT,
+    ),
     ...figure.arrows.map((arrow) => drawArrow(arrow, layout.routes.get(arrow)!)),
     ...labels.map(drawLabel),
     ...figure.lanes.map(({ id, state }) => drawBox(layout.x(id), { top: TOP, ...wrapBox(state) })),
@@ -90,6 +96,7 @@ export function toSvg(result: RunResult, options: FigureOptions = {}): string {
     viewBox: `0 0 ${width} ${footer.height}`,
     'font-family': 'Arial, Helvetica, Liberation Sans, sans-serif',
     'font-size': FONT_SIZE,
+    'stroke-width': LINE_WIDTH,
   }
   return concealSecrets(`${tag('svg', root, `\n${parts.filter(Boolean).join('\n')}\n`)}\n`)
 }
@@ -142,17 +149,19 @@ function drawLifelines({ lanes, rows }: Figure, layout: Layout): string[] {
       end > ends[i]
         ? path(
             [
-              [x, ends[i]],
-              [x, end],
+              [
+                [x, ends[i]],
+                [x, end],
+              ],
             ],
             COLOUR.lane,
-            i % 2 ? 2 : 1.5,
+            i % 2 ? 2 : LINE_WIDTH,
             { 'stroke-dasharray': i % 2 ? '2 7' : undefined },
           )
         : '',
     )
     const bars = extentsOf(operations).map(([y, end]) =>
-      tag('rect', { x: x - 3, y, width: 6, height: end - y, fill: tint, stroke: soft }),
+      tag('rect', { x: x - 3, y, width: 6, height: end - y, fill: tint, stroke: soft, 'stroke-width': 1 }),
     )
     return [...line, ...bars]
   })
@@ -164,38 +173,40 @@ function drawWalls({ lanes, rows, walls }: Figure, layout: Layout): string[] {
     const [top, end] = findExtent(wall, rows, layout)
     const length = Math.floor((end - top) / ZIGZAG) + 1
     const points = Array.from({ length }, (_, i): Point => [middle + (i % 2 ? 5 : -5), top + ZIGZAG * i])
-    return length > 1 ? path(points, soft, 2.5) : []
+    return length > 1 ? path([points], soft, 2.5) : []
   })
 }
 
-function drawArrow({ end, isLost, title, step }: Arrow, route: readonly Segment[]): string {
-  const last = route.at(-1)!
-  const [[x1, y1], [x, y]] = last
-  const [dx, dy] = [(x - x1) / lengthOf(last), (y - y1) / lengthOf(last)]
-  const barbs = [4.5, -4.5].map((side): Point => [
+function drawArrow(arrow: Arrow, route: readonly Segment[]): string {
+  const { end, isLost, title, step } = arrow
+  const line = path([[route[0][0], ...route.map(([, point]) => point)]], isLost ? bad : ink, LINE_WIDTH, {
+    'stroke-dasharray': isLost ? '7 4' : end ? undefined : '2 4',
+  })
+  const head = drawHead(arrow, route.at(-1)!)
+  return tag('g', { class: 'arrow', 'data-step': step }, tag('title', {}, escapeText(title)) + line + head)
+}
+
+/** Draws a filled head for an arrival, a small open one for a stub, or a cross for a loss. */
+function drawHead({ end, isLost }: Arrow, last: Segment): string {
+  const [[x1, y1], tip] = last
+  const [x, y] = tip
+  if (isLost)
+    return path(
+      [6, -6].map((side): Segment => [
+        [x - 6, y - side],
+        [x + 6, y + side],
+      ]),
+      bad,
+      2.5,
+    )
+  const [dx, dy] = [x - x1, y - y1].map((part) => ((end ? 1 : 0.6) * part) / lengthOf(last))
+  const [left, right] = [4.5, -4.5].map((side): Point => [
     x - HEAD_LENGTH * dx - side * dy,
     y - HEAD_LENGTH * dy + side * dx,
   ])
-  const head = isLost
-    ? [6, -6]
-        .map((side) =>
-          path(
-            [
-              [x - 6, y - side],
-              [x + 6, y + side],
-            ],
-            bad,
-            2.5,
-          ),
-        )
-        .join('')
-    : end
-      ? path([[x, y], ...barbs], 'none', 0, { fill: ink })
-      : path([along([[x, y], barbs[0]], 0.6), [x, y], along([[x, y], barbs[1]], 0.6)], ink, 1.2)
-  const line = path([route[0][0], ...route.map(([, point]) => point)], isLost ? bad : ink, 1.5, {
-    'stroke-dasharray': isLost ? '7 4' : end ? undefined : '2 4',
-  })
-  return tag('g', { class: 'arrow', 'data-step': step }, tag('title', {}, escapeText(title)) + line + head)
+  return end
+    ? tag('path', { d: toPathData([[tip, left, right]]), fill: ink })
+    : path([[left, tip, right]], ink)
 }
 
 function drawLabel({ text, line }: Label): string {
@@ -244,8 +255,10 @@ function drawBox(
   return tag('rect', { ...box, ...outline }) + texts.join('')
 }
 
-const drawTime = ({ y, at }: TimeLabel): string =>
-  write(Math.max(2, GUTTER - 14 - measure(String(at))), y, String(at), soft)
+function drawTime({ y, at }: TimeLabel): string {
+  const x = Math.max(2, GUTTER - 14 - measure(String(at)))
+  return tag('text', { x, y: y + 5, fill: soft }, String(at))
+}
 
 /** Draws the notes, the violation and the caption, and returns the height of the whole figure. */
 function drawFooter(

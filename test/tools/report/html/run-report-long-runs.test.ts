@@ -77,7 +77,9 @@ describe('the HTML report of a long run', () => {
   it('begins its figure with the run, although the faults come much later', async () => {
     const options = { seed: 1, parameters: { ms: 20_000, crash: 15_000 } }
     const traceAround = momentsOf(await run(chatter, options))
-    expect(runReport(await run(chatter, { ...options, trace: true, traceAround }))).toMatch(/>\d to \d+ of /)
+    expect(runReport(await run(chatter, { ...options, trace: true, traceAround }))).toMatch(
+      />1 to [\d,]+ of 20,000 ms/,
+    )
   })
 
   it('counts the omitted messages, and includes the command that shows them', () => {
