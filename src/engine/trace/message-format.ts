@@ -1,5 +1,7 @@
 /** A message of a protocol above TCP, and its position in the bytes that one side of a connection has sent. @public */
 export interface DecodedMessage {
+  /** The data that `text` ends with, if it is not JSON there. @internal */
+  readonly body?: { readonly head: string; readonly value: unknown }
   /** A readable summary of the message, such as `PUT /orders/7`. If it is empty, reports omit the message. */
   readonly text: string
   /** The offset of the message's first byte. */
@@ -38,6 +40,18 @@ export function asText(bytes: string): string {
     // The data is not valid UTF-8, as when it ends in the middle of a character, so return it undecoded.
     return bytes
   }
+}
+
+/** Like `asText`, but adds the first bytes of binary data, which often have the kind of a message. They end before any text, which may be a secret. */
+export function describeBytes(bytes: string): string {
+  const text = asText(bytes)
+  if (text !== `${bytes.length} bytes`) return text
+  const header = bytes
+    .slice(0, 10)
+    .split(/[ -~]{3}/, 1)[0]
+    .slice(0, 8)
+  const hex = Array.from(header, (byte) => byte.charCodeAt(0).toString(16).padStart(2, '0')).join('')
+  return hex === '' ? text : `${text} 0x${hex}${header.length < bytes.length ? '…' : ''}`
 }
 
 const percentEncode = (byte: string): string => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`

@@ -12,6 +12,7 @@ import { abbreviate, selectNearest } from '../values.js'
 import type { Effect, InspectorData, InspectedStep, InspectedChange } from './inspected-data.js'
 import { type SourceReader, SourceFileTable } from './sources.js'
 import { diffStates, prettyPrint } from './whole-values.js'
+import { getMessageTitle } from '../causes/step-kinds.js'
 
 /** The limit on steps near the selected time, and again on their senders. Steps that explain the violation, or that the figure shows, do not count. */
 const MAX_STEPS = 1_000
@@ -175,10 +176,10 @@ class InspectorDataBuilder {
   }
 
   private sending(step: TraceStep, message: Pick<Message, 'name' | 'to'> & Partial<Message>): Effect {
-    const { name, content, to, arrival, receiver } = message
+    const { content, to, arrival, receiver } = message
     const lost = arrival?.kind === 'drop' ? ` (lost: ${String(arrival.payload)})` : ''
     return {
-      text: `sends ${abbreviate(name, PREVIEW_LENGTH)} to ${to}${lost}`,
+      text: `sends ${abbreviate(getMessageTitle(message), PREVIEW_LENGTH)} to ${to}${lost}`,
       value: this.valueOf(content, step),
       receiver: this.indexes.get(receiver),
       lostTo: lost === '' ? undefined : to,
