@@ -28,6 +28,9 @@ const ROUTINE_NOTE = / (?:admits a call|gets a success|(?:gives|frees) a place)$
 const isRandomTime = (path: string, value: unknown): boolean =>
   typeof value === 'number' && !Number.isInteger(value) && /deadline|time|expir|At$/i.test(path)
 
+/** Cuts a text such as `crashed, and lost 2 writes: …` before its colon, if it is too long for a line. */
+const dropLongDetails = (text: string): string => (text.length > MAX_LINE_LENGTH ? text.split(': ')[0] : text)
+
 /** The arrows at a step. */
 export interface Surroundings {
   /** Whether an arrow ends at the step. */
@@ -110,7 +113,7 @@ export class BoxWriter {
   private describeTrigger(step: TraceStep, { hasArrival }: Surroundings, hasContent: boolean): Line {
     const { event, received } = step
     const { texts, violating } = this.scene
-    if (LIFECYCLE_KINDS.has(event.kind)) return { text: texts.trigger(step), isBold: true }
+    if (LIFECYCLE_KINDS.has(event.kind)) return { text: dropLongDetails(texts.trigger(step)), isBold: true }
     if (event.kind === 'invoke' || hasArrival || (!hasContent && !violating.has(step))) return { text: '' }
     // A step must not seem to happen by itself.
     if (received) {

@@ -13,7 +13,7 @@ interface Partition extends Span {
   readonly groups: readonly (readonly string[])[]
 }
 
-/** Returns the partitions that overlap the period, with the ids of their first and last events. */
+/** Returns the partitions that overlap the period, with the ids of their first and last events. One that flaps is no wall. */
 function listPartitions({ run, steps }: Scene): Partition[] {
   const faults = run.all.flatMap(({ event }) =>
     event.kind === 'fault' ? { id: event.id, fault: event.payload as FaultPayload } : [],
@@ -21,7 +21,9 @@ function listPartitions({ run, steps }: Scene): Partition[] {
   const ends = new Map<unknown, number>(faults.map(({ id, fault }) => [fault.ended, id]))
   return faults
     .flatMap(({ id, fault }) =>
-      fault.fault === 'partition' ? { groups: fault.groups, from: id, to: ends.get(fault) ?? Infinity } : [],
+      fault.fault === 'partition' && fault.flap === undefined
+        ? { groups: fault.groups, from: id, to: ends.get(fault) ?? Infinity }
+        : [],
     )
     .filter(({ from, to }) => to >= steps[0]?.event.id && from <= steps.at(-1)!.event.id)
 }
@@ -43,7 +45,8 @@ export function orderLanes(scene: Scene, messages: readonly Message[]): string[]
   if (servers.length + asking.length > MAX_ARRANGED_NODES) return [...clients, ...servers]
   const withClients = (order: string[]): string[] =>
     asking.reduce((all, id) => shortest([all.toSpliced(all.indexOf(order[0]), 0, id), [...all, id]]), order)
-  const sides = listPartitions(scene).at(0)?.groups ?? []
+  // Of a failure, the last partition is the nearest to the violation.
+  const sides = listPartitions(scene).at(scene.explanation ? -1 : 0)?.groups ?? []
   const sideOf = (id: string): number => sides.findIndex((side) => side.includes(id))
   const usual = servers.toSorted((a, b) => sideOf(a) - sideOf(b))
   const moved = usual.flatMap((id) =>

@@ -208,6 +208,17 @@ describe('a figure', () => {
     },
   )
 
+  it.each([
+    [undefined, 1],
+    [8, 0],
+  ])('has no wall that messages pass: with flap %s, it has %i', async (flap, count) => {
+    const process = (env) => ({ start: () => env.send(env.peers[0], { type: 'ball' }), receive() {} })
+    const cut = { fault: 'partition', at: 1, until: 40, groups: [['n1'], ['n2']], ...(flap && { flap }) }
+    const plan = { faults: [cut], operations: [] }
+    const result = await run(plain(process, 2), { seed: 1, plan, trace: true, outsideModel: true })
+    expect(buildFigure(result, { to: 45 }).walls).toHaveLength(count)
+  })
+
   it('heads a lane with a role, and shows a passing state below it', async () => {
     const roles = {
       n1: ['follower', 'leader'],
