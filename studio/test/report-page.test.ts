@@ -165,5 +165,6 @@ describe.skipIf(installed === undefined)('the page of a run', () => {
     const exported = Array.from(toSvg(result).matchAll(/<text[^>]*>([^<]*)/g), ([, text]) => text)
     expect(await page.locator('#figure svg:not(.sticky) text').allTextContents()).toEqual(exported)
     expect(await listVisible('text')).toEqual(expect.arrayContaining(['participant', 'request']))
+    expect(await page.innerText('#step h2')).toMatch(/ asks: participant n\d[^{}"]*$/)
   })
 })

@@ -13,7 +13,7 @@ interface Partition extends Span {
   readonly groups: readonly (readonly string[])[]
 }
 
-/** Returns the partitions that overlap the period, with the ids of their first and last events. One that flaps is no wall. */
+/** Returns the partitions that overlap the period, with the ids of their first and last events. Messages pass one that flaps or has one direction, so it is no wall. */
 function listPartitions({ run, steps }: Scene): Partition[] {
   const faults = run.all.flatMap(({ event }) =>
     event.kind === 'fault' ? { id: event.id, fault: event.payload as FaultPayload } : [],
@@ -21,7 +21,7 @@ function listPartitions({ run, steps }: Scene): Partition[] {
   const ends = new Map<unknown, number>(faults.map(({ id, fault }) => [fault.ended, id]))
   return faults
     .flatMap(({ id, fault }) =>
-      fault.fault === 'partition' && fault.flap === undefined
+      fault.fault === 'partition' && fault.flap === undefined && !fault.oneWay
         ? { groups: fault.groups, from: id, to: ends.get(fault) ?? Infinity }
         : [],
     )

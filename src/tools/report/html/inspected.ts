@@ -4,7 +4,7 @@ import type { HandlerCall, ProcessFields, FieldWrite, ProcessLog } from '../../.
 import type { Explanation } from '../causes/explanation.js'
 import type { Write } from '../causes/disk-contents.js'
 import type { Message, TraceStep } from '../causes/steps.js'
-import { labelMessage } from '../figure/message-label.js'
+import { formatFields, labelMessage } from '../figure/message-label.js'
 import { isSocketMessage, getMessageContent, getMessageName } from '../messages.js'
 import { formatLogPayload } from '../text/log-text.js'
 import { describeEvent } from '../text/trace-lines.js'
@@ -205,7 +205,10 @@ class InspectorDataBuilder {
       id,
       at,
       node,
-      title,
+      // The inspector shows the whole request below its title.
+      title: /^asks: [[{]/.test(title)
+        ? `asks: ${formatFields(event.payload, trace.nodeIds(), 40) || 'a request'}`
+        : title,
       effects: this.effects.get(step)!,
       changes: indexed(changes),
       value: received?.isOfProgram
