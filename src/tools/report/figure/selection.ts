@@ -28,7 +28,7 @@ export class Selection {
   /** The order of the lanes, on which crossings depend. */
   lanes: readonly string[] = []
   readonly dependencies: Dependencies
-  private readonly inPeriod: ReadonlySet<TraceStep>
+  readonly inPeriod: ReadonlySet<TraceStep>
 
   constructor(private readonly scene: Scene) {
     this.inPeriod = new Set(scene.steps)
@@ -73,7 +73,12 @@ export class Selection {
     if (isFirstStart(step) || (event.kind === 'fault' && (event.payload as FaultPayload).ended)) return 0
     const losses = sent.filter(({ arrival }) => arrival?.kind === 'drop').length
     const isBeginning = !received && this.dependencies.findCause(step) === undefined
-    const hasBox = isBeginning || ends !== undefined || this.scene.statuses.get(step)?.isMinor === false
+    const { statuses, logChanges, explanation } = this.scene
+    const hasBox =
+      (!explanation && logChanges.has(step)) ||
+      isBeginning ||
+      ends !== undefined ||
+      statuses.get(step)?.isMinor === false
     return Number(received !== undefined || event.kind === 'wake') + 1.5 * Number(hasBox) + LOSS_SIZE * losses
   }
 
