@@ -75,7 +75,7 @@ function createStore(make) {
       return f === 'get' ? this.data.get(key) : void this.data.set(key, value)
     }
   }
-  /** @param {{ n: number, random: import('seedbed').Env['random'] }} site */
+  /** @param {{ n: number, random: import('seedbed').RandomStream }} site */
   const request = ({ n, random }) => ({
     key: `k${n % 3}`,
     ...(random.chance(0.5) ? { f: 'get' } : { f: 'put', value: make(n) }),

@@ -5,6 +5,9 @@ import { runReport, toMermaid } from 'seedbed/report'
 import { describe, expect, it } from 'vitest'
 import { findSourceLines } from '../../../src/tools/report/causes/source-lines.js'
 import { splitIntoSteps } from '../../../src/tools/report/causes/explanation.js'
+import { decodeContent } from '../../../src/tools/report/causes/envelopes.js'
+import { shortenFrames } from '../../../src/tools/report/causes/frames.js'
+import { ValueShortener } from '../../../src/tools/report/text/shorten.js'
 import { rowTexts } from '../../tools/report/table-text.js'
 
 const long = { tags: ['long'] }
@@ -259,4 +262,32 @@ it('a violation of safety has no note on time limits', long, async () => {
     ),
   ).toMatch(/^two members lead[^\n]*$/)
   expect(await messageOf(never)).toContain('time limits count from there')
+})
+
+describe('the values in a row', long, () => {
+  it('keep a differing flag inside an envelope rather than its id', () => {
+    const reply = (id, granted) => ({ id, response: { granted, term: 2 } })
+    const shortener = new ValueShortener([reply(645001, true), reply(645002, false)])
+    expect(shortener.show(reply(645001, true), 20, 8)).toBe('{response: {granted: true, …}, …}')
+  })
+
+  it('count the omitted elements of a long list', () => {
+    const list = Array.from({ length: 1000 }, (_, i) => i)
+    expect(new ValueShortener([]).show(list, 50, 0)).toBe('[0, …996 more, 997, 998, 999]')
+  })
+
+  it('show binary bytes as numbers, and UTF-8 as text', () => {
+    expect([Buffer.from('P\xa9line', 'latin1'), Buffer.from('P©line')].map(decodeContent)).toEqual([
+      'P\\xa9line',
+      'P©line',
+    ])
+  })
+
+  it('lose the ends of their UUIDs before any field', () => {
+    const text = '{pid: 2f8e668a-75c2-4efd-8f08-25a2e34375b7, isMaster: true}'
+    expect([100, 40].map((most) => shortenFrames(text, most, 40))).toEqual([
+      text,
+      '{pid: 2f8e668a…, isMaster: true}',
+    ])
+  })
 })

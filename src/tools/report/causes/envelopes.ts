@@ -132,8 +132,12 @@ export function decodeContent(value: unknown): unknown {
     // A header of one byte is too short for a length, so it is the kind.
     if (parsed !== undefined) return start === 1 ? [bytes[0], parsed] : parsed
   }
-  return describeBytes(text)
+  const described = describeBytes(text)
+  // A whole message that is no UTF-8 is binary, so its bytes are no letters.
+  return described === text ? text.replace(/[\x7f-\xff]/g, escapeByte) : described
 }
+
+const escapeByte = (byte: string): string => `\\x${byte.charCodeAt(0).toString(16)}`
 
 function parseJson(text: string): unknown {
   if (!/^[{[]/.test(text) || text.length > MAX_PARSED_LENGTH) return undefined

@@ -5,6 +5,7 @@ import type { Message } from '../causes/steps.js'
 import { abbreviate, formatPlain } from '../values.js'
 import { isNameless } from '../causes/envelopes.js'
 import { getMessageTitle, toAddressedContent } from '../causes/step-kinds.js'
+import { shortenIds } from '../causes/frames.js'
 
 const MAX_LABEL_LENGTH = 40
 const MAX_PARTS = 40
@@ -81,10 +82,7 @@ const withDetails = (name: string, details: string): string =>
 /** Shortens the text of a program's message: hashes keep their first digits, and words in JSON lose their quotes. */
 export const labelProgramMessage = (text: string): string =>
   abbreviate(
-    text
-      .slice(0, 4 * MAX_LABEL_LENGTH)
-      .replace(/\b([\da-f]{8})[\da-f]{12,}\b/g, '$1…')
-      .replace(/(?<=[{[,:])"([\w.-]+)"/g, '$1'),
+    shortenIds(text.slice(0, 4 * MAX_LABEL_LENGTH)).replace(/(?<=[{[,:])"([\w.-]+)"/g, '$1'),
     MAX_LABEL_LENGTH,
   )
 

@@ -47,15 +47,19 @@ export class ValueShortener {
     if (!isContainer(value)) return formatPlain(value, most + extra)
     const leaves = collectLeaves(value)
     if (formatWithLeaves(value, leaves).length <= most) return formatWithLeaves(value, leaves)
-    const ranked = leaves.toSorted(
-      (a, b) => Number(this.differs(b)) - Number(this.differs(a)) || a.path.length - b.path.length,
-    )
+    const ranked = leaves.toSorted((a, b) => this.rate(b) - this.rate(a) || a.path.length - b.path.length)
     const type = findTypeLeaf(leaves.filter(({ path }) => path.length <= this.maxTypeDepth))
     const kept = [type ?? ranked[0]]
     for (const leaf of ranked.slice(0, MAX_CANDIDATE_LEAVES))
       if (formatWithLeaves(value, [...kept, leaf]).length <= (this.differs(leaf) ? most + extra : most))
         kept.push(leaf)
     return formatWithLeaves(value, kept)
+  }
+
+  /** A differing flag inside an envelope, such as `voteGranted`, says more than the ids around it. */
+  private rate(leaf: Leaf): number {
+    const isInnerFlag = leaf.path.length > 1 && (leaf.text === 'true' || leaf.text === 'false')
+    return this.differs(leaf) ? 1 + Number(isInnerFlag) : 0
   }
 
   /** An empty list counts as a difference, because other rows may show its elements under their own names. */
@@ -70,7 +74,25 @@ const findTypeLeaf = (leaves: readonly Leaf[]): Leaf | undefined =>
     .sort((a, b) => a.path.length - b.path.length)[0]
 
 const isContainer = (value: unknown): value is object =>
-  ['array', 'record'].includes(getContainerKind(value) ?? '') && Object.keys(value as object).length > 0
+  ['array', 'record'].includes(getContainerKind(value) ?? '') && listParts(value as object).size > 0
+
+interface Parts {
+  readonly size: number
+  /** The position of each part, without the fields that are undefined. */
+  readonly positions: ReadonlyMap<string, number>
+}
+
+/** A value is formatted once for each leaf that may be added, and may have thousands of parts. The values of a trace never change. */
+const partsCache = new WeakMap<object, Parts>()
+
+function listParts(container: object): Parts {
+  if (!partsCache.has(container)) {
+    const all = Object.entries(container)
+    const kept = Array.isArray(container) ? all : all.filter(([, part]) => part !== undefined)
+    partsCache.set(container, { size: all.length, positions: new Map(kept.map(([name], i) => [name, i])) })
+  }
+  return partsCache.get(container)!
+}
 
 /** Returns the first and the last parts of a long list, and all parts of other containers. */
 function sampleEntries(container: object): [string, unknown][] {
@@ -96,17 +118,16 @@ function formatWithLeaves(value: unknown, leaves: readonly Leaf[], depth = 0): s
   if (!isContainer(value)) return leaves[0].text
   const isList = Array.isArray(value)
   const parts: string[] = []
-  let missing = 0
-  for (const [name, part] of Object.entries(value)) {
-    const own = leaves.filter(({ path }) => path[depth] === name)
-    if (own.length === 0) {
-      if (isList || part !== undefined) missing++
-      continue
-    }
-    if (isList && missing > 0) parts.push(`${ELLIPSIS}${missing} more`)
-    if (isList) missing = 0
-    parts.push(`${isList ? '' : `${name}: `}${formatWithLeaves(part, own, depth + 1)}`)
+  const { positions } = listParts(value)
+  const groups = [...groupBy(leaves, ({ path }) => path[depth])]
+  let next = 0
+  for (const [name, own] of groups.sort(([a], [b]) => positions.get(a)! - positions.get(b)!)) {
+    const skipped = positions.get(name)! - next
+    if (isList && skipped > 0) parts.push(`${ELLIPSIS}${skipped} more`)
+    next += skipped + 1
+    parts.push(`${isList ? '' : `${name}: `}${formatWithLeaves(Reflect.get(value, name), own, depth + 1)}`)
   }
+  const missing = positions.size - (isList ? next : groups.length)
   if (missing > 0) parts.push(isList ? `${ELLIPSIS}${missing} more` : ELLIPSIS)
   return isList ? `[${parts.join(', ')}]` : `{${parts.join(', ')}}`
 }
