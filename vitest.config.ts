@@ -31,6 +31,7 @@ const inBrowser = [
   'studio/test/studio.test.ts',
   'studio/test/live.test.ts',
   'studio/test/course.test.ts',
+  'studio/test/main-paths.test.ts',
   'studio/test/inspector.test.ts',
   'test/services/races/chromium.test.ts',
 ]

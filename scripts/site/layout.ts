@@ -73,6 +73,17 @@ const accessible = (html: string): string =>
     .replace(/<code class="(?:text|console)">/g, '<code class="scrolls" tabindex="0">')
     .replace(/<th( [^>]*)?><\/th>/g, '<td></td>')
 
+/** TypeDoc copies the element before the button. For a diff, that is the code after the change. */
+const withAppliedDiffs = (html: string): string =>
+  html.replace(/<code class="diff">([^]*?)<\/code>/g, (block, code: string) => {
+    const lines = code
+      .replaceAll(/<br ?\/?>/g, '\n')
+      .replaceAll(/<[^>]*>/g, '')
+      .split('\n')
+    const kept = lines.filter((line) => !/^(-|@@|\+\+\+ )/.test(line)).map((line) => line.slice(1))
+    return `${block}<span hidden>${kept.join('\n')}</span>`
+  })
+
 const template = readFileSync(`${root}scripts/site/layout.html`, 'utf8').replace(/^<!doctype html>\n/, '')
 
 /** Returns a whole page. */
@@ -83,7 +94,7 @@ export function layout(context: DefaultThemeRenderContext, page: PageEvent<Refle
       ? {
           KIND: sourceOf(model)!.startsWith(FOLDERS.API) ? 'document api' : 'document',
           TITLE: `${escaped(model.name)} | seedbed`,
-          CONTENT: accessible(context.markdown(model.content)),
+          CONTENT: withAppliedDiffs(accessible(context.markdown(model.content))),
         }
       : { KIND: 'home', TITLE: 'seedbed', CONTENT: home((text) => accessible(context.markdown(text))) }),
     SENTENCE,

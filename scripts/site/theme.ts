@@ -42,6 +42,10 @@ class Section extends DocumentReflection {
   anchor = ''
 }
 
+/** Returns the short names in a text, such as CI, Go and S3, in the form in which the page searches for them. */
+const markShortWords = (text: string): string =>
+  (text.match(/\b([A-Z][A-Z\d]|Go|fs|pg|ws)\b/g) ?? []).map((word) => `_${word}_`).join(' ')
+
 /** Splits a page at its headings, so that the search leads to the right place. */
 function sectionsOf(page: DocumentReflection): Section[] {
   // The short sections of the reference would otherwise precede every guide.
@@ -111,6 +115,11 @@ export function siteTheme(app: Application): void {
     index.searchResults = index.searchResults.flatMap((page) =>
       page.isDocument() && sourceOf(page)!.endsWith('.md') ? sectionsOf(page) : [],
     )
+    index.searchResults.forEach(({ name, content }: DocumentReflection, i) => {
+      const text = content.map((part) => part.text).join('')
+      index.searchFields[i] = { shortTitle: markShortWords(name), short: markShortWords(text) }
+    })
+    Object.assign(index.searchFieldWeights, { shortTitle: 100, short: 5 })
   })
   app.renderer.on(PageEvent.END, (page) => {
     const up = '../'.repeat(page.url.split('/').length - 1)

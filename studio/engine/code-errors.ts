@@ -1,25 +1,46 @@
 /** Finds the line of a solution that an error belongs to. */
 import type { LabFiles } from '../../src/tools/lab/page-data.js'
-import { countingSteps } from '../../src/tools/lab/steps.js'
+import { instrument } from '../../src/tools/lab/instrument.js'
+import { findCause, pairBrackets } from '../../src/tools/lab/unclosed.js'
 import type { CodeError } from './requests.js'
 
 /** Returns the first syntax error of a solution. It uses the parsers that load a solution, so it reports no code that they accept. */
 export async function syntaxErrorOf({ files, solution }: LabFiles): Promise<CodeError | undefined> {
   const { transform } = await import('sucrase')
+  const { text } = files[solution]
+  const compile = (code: string): string =>
+    transform(code, { transforms: ['typescript', 'imports'], disableESTransforms: true }).code
   try {
-    countingSteps(
-      transform(files[solution].text, { transforms: ['typescript', 'imports'], disableESTransforms: true })
-        .code,
-    )
+    instrument(compile(text))
     return undefined
-  } catch (error) {
-    const { message, loc } = error as Error & { readonly loc?: { readonly line: number } }
+  } catch (thrown) {
+    const { message, loc } = findWithinArrow(text, thrown as ParserError, compile)
+    const reason = message.replace(/ \(\d+:\d+\)$/, '')
     return (
-      unfinishedMember(files[solution].text) ?? {
-        message: message.replace(/ \(\d+:\d+\)$/, ''),
-        line: loc?.line,
-      }
+      unfinishedMember(text) ?? (loc ? findCause(text, { message: reason, line: loc.line }) : { message })
     )
+  }
+}
+
+interface ParserError extends Error {
+  readonly loc?: { readonly line: number }
+  readonly pos?: number
+}
+
+/** Sucrase reports an error within an arrow function at its parameters. This parses the body alone, in its own lines. */
+function findWithinArrow(text: string, error: ParserError, compile: (code: string) => string): ParserError {
+  const from = error.pos ?? text.length
+  const head = /^.*?=>\s*/.exec(text.slice(from))?.[0]
+  if (head === undefined) return error
+  const start = from + head.length
+  const around = pairBrackets(text).pairs.findLast((pair) => pair.start <= start && start < (pair.end ?? 0))
+  const end = around === undefined ? text.length : around.end! + (around.start === start ? 1 : 0)
+  const body = text.slice(0, start).replaceAll(/[^\n]/g, ' ') + text.slice(start, end)
+  try {
+    compile(body)
+    return error
+  } catch (inner) {
+    return findWithinArrow(body, inner as ParserError, compile)
   }
 }
 
@@ -46,10 +67,24 @@ interface CallSite {
 
 /**
  * Removes the frames of the engine from stacks, so that an error within `env.send` names the line that has called it. In Node, paths tell
- * the two apart. Here, only the user's code comes from `eval`. Browsers without V8 ignore this hook.
+ * the two apart. Here, only the user's code comes from `eval`.
  */
 export function hideEngineFrames(): void {
   Object.assign(Error, { prepareStackTrace, stackTraceLimit: 30 })
+  // Firefox ignores this hook, and has a getter instead.
+  if (nativeStack?.get) Object.defineProperty(Error.prototype, 'stack', { ...nativeStack, get: convertStack })
+}
+
+const nativeStack = Object.getOwnPropertyDescriptor(Error.prototype, 'stack')
+
+/** Returns a stack of Firefox as `prepareStackTrace` writes it. */
+function convertStack(this: Error): string {
+  const frames = String(nativeStack!.get!.call(this)).matchAll(/^(.*?)@(.+:\d+:\d+)$/gm)
+  const sites = [...frames].map(([, call, place]) => ({
+    isEval: () => !/^(engine\.js|blob|https?):/.test(place),
+    toString: () => (/^[\w$.]+$/.test(call) ? `${call} (${place})` : place),
+  }))
+  return prepareStackTrace(this, sites)
 }
 
 function prepareStackTrace(error: Error, sites: readonly CallSite[]): string {

@@ -4,7 +4,8 @@ import { modules } from 'studio:modules'
 import { IMPORTS } from '../../src/tools/lab/advice.js'
 import type { LabFiles, LessonFiles, SourceFile } from '../../src/tools/lab/page-data.js'
 import { newGlobals, type RunModule, solutionModule } from '../../src/tools/lab/solution-module.js'
-import { isAsyncCode, Steps } from '../../src/tools/lab/steps.js'
+import { isAsyncCode } from '../../src/tools/lab/instrument.js'
+import { Steps } from '../../src/tools/lab/steps.js'
 import type { ScenarioOrigin } from '../../src/tools/report/picture/link.js'
 
 type Exports = { default?: unknown } & Record<string, unknown>
@@ -85,7 +86,9 @@ async function loaderOf(
     else {
       compiled.set(
         position,
-        solutionModule(code, limits.steps.take, (all) => evaluate(all, filePath)),
+        solutionModule(code, limits.steps.createCounter(encodeURI(filePath)), (all) =>
+          evaluate(all, filePath),
+        ),
       )
       limits.steps.hasAsyncCode ||= isAsyncCode(code)
       if (code.includes('Buffer')) ({ Buffer } = await import('buffer'))

@@ -7,6 +7,7 @@ import { hideEngineFrames, lineIn, syntaxErrorOf } from './code-errors.js'
 import { outputOf } from './live/output.js'
 import type { CodeError, Grade } from './requests.js'
 import { withStrayErrors } from './stray-errors.js'
+import { findMethodLine } from '../../src/tools/lab/method-line.js'
 
 /** A solution, and the results that are known so far. */
 export interface Graded extends Solved {
@@ -37,7 +38,7 @@ export async function judged(
   const property = propertiesOf(lab).find((one) => one.name === name)!
   const onShrinking = (runs: number): void => {
     // The runs of shrinking must not use up the steps of the property.
-    steps.beginProperty()
+    steps.renew()
     if (runs % 10 === 0) postMessage({ progress: `removing what the failure does not need: run ${runs}` })
   }
   const judgement = await withStrayErrors(names, () => judge(property, server, { shrink, onShrinking }))
@@ -60,14 +61,23 @@ export async function loadErrorOf(files: LabFiles): Promise<CodeError | undefine
 export async function gradeOf(files: LabFiles, name: string): Promise<Grade> {
   const graded = await gradedOf(files)
   const judgement = await judged(graded, name)
-  const { verdict, message, property, method, result, thrown } = judgement
+  const { verdict, message, property, method, helpers = [], change, result, thrown } = judgement
   // The output needs a further run, which most solutions can do without.
   const mayPrint = /\bconsole\b|\blog\s*\(/.test(files.files[files.solution].text)
-  graded.steps.beginProperty()
+  graded.steps.renew()
+  const { name: file, text } = files.files[files.solution]
+  const methodLine = method === undefined ? undefined : findMethodLine(text, method)
+  const withPlace = (one: string): string => {
+    const line = findMethodLine(text, one)
+    return line === undefined ? one : `${one} (${file}:${line})`
+  }
   return {
     verdict,
     message,
-    method,
+    method: method && withPlace(method),
+    methodLine,
+    helpers: thrown === undefined && helpers.length > 0 ? helpers.map(withPlace).join(', ') : undefined,
+    change: change?.replace(/\S+$/, withPlace),
     rule: property.rule,
     isProvisional: verdict === 'pass' && !hasFileNamesInStacks(),
     hasRun: result !== undefined,

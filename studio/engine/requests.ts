@@ -6,6 +6,7 @@ import type { DiagramData } from '../../src/tools/report/html/story-data.js'
 import type { Change } from './changes.js'
 import type { Film, Play } from './live/film.js'
 import type { Move } from './live/moves.js'
+import type { EditablePart } from './plan-parts.js'
 
 /** A request from the page to the engine. The answers are in `Answers`, under the same name. */
 export type Request =
@@ -63,7 +64,13 @@ export interface Grade {
   readonly verdict: 'pass' | 'fail' | 'undecided'
   readonly message?: string | undefined
   readonly rule?: string
+  /** The method that has handled the decisive event, with its place. */
   readonly method?: string | undefined
+  readonly methodLine?: number | undefined
+  /** The other methods that ran for that event. */
+  readonly helpers?: string | undefined
+  /** The last change of the state that the property is about. */
+  readonly change?: string | undefined
   /** Whether the command may fail this property, because the browser cannot attribute unhandled rejections to the solution. */
   readonly isProvisional?: boolean
   /** Whether there is a run that shows the failure. */
@@ -86,6 +93,10 @@ export interface Ran {
   readonly digest: string
   /** The plan, if it is plain JSON that a link can store. */
   readonly plan?: Plan
+  /** The items of the plan that can be removed or edited. A changed run has none. */
+  readonly parts: readonly EditablePart[]
+  /** For a changed run, whether the check of the original still fails. */
+  readonly outcome: string | undefined
   readonly events: number
   /** The end of the faults, ms. Later changes have no effect. */
   readonly faultsEnd: number

@@ -7,6 +7,7 @@ import { changed, type Change } from './changes.js'
 import { compareRuns } from './parting.js'
 import type { RunSpec } from '../../src/tools/report/picture/link.js'
 import type { Answers, Found, Ran, Request } from './requests.js'
+import { listParts } from './plan-parts.js'
 
 type RequestOf<Kind extends Request['kind']> = Extract<Request, { readonly kind: Kind }>
 
@@ -60,7 +61,7 @@ async function originalOf(scenario: Scenario, subject: RunSpec): Promise<RunResu
 
 /** Returns the end of the faults, ms. That of a shrunk plan may be earlier than that of the scenario. */
 const faultsEndOf = (scenario: Scenario, { plan, parameters }: RunResult): number =>
-  plan.duration ?? scenario.options(parameters).duration
+  plan.duration ?? (plan.storyEnd ?? 0) + scenario.options(parameters).duration
 
 function planOf(scenario: Scenario, before: RunResult, changes: readonly Change[]): Plan {
   const { plan, decisions, trace } = before
@@ -87,9 +88,12 @@ async function draw({ subject, changes, around }: RequestOf<'run'>): Promise<Ran
   const before = await originalOf(scenario, subject)
   const isChanged = changes.length > 0
   const options = await optionsOf(scenario, subject)
-  const result = isChanged
-    ? await run(scenario, { ...options, ...traced, plan: planOf(scenario, before, changes) })
-    : before
+  const { result, outcome } = isChanged
+    ? (await import('./outcome.js')).judgeChange(
+        before,
+        await run(scenario, { ...options, ...traced, plan: planOf(scenario, before, changes) }),
+      )
+    : { result: before, outcome: undefined }
   const { verdict, digest, events, violations, undecided, unused } = result
   const explaining =
     violations.length > 0 ? await import('../../src/tools/report/html/story-steps.js') : undefined
@@ -104,6 +108,8 @@ async function draw({ subject, changes, around }: RequestOf<'run'>): Promise<Ran
     verdict,
     digest,
     ...(!isChanged && fitsLink(result.plan) && { plan: result.plan }),
+    parts: isChanged ? [] : listParts(result.plan),
+    outcome,
     events,
     faultsEnd: faultsEndOf(scenario, result),
     violations: violations.map(({ check, message }) => ({ check, message })),

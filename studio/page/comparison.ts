@@ -1,10 +1,11 @@
-import { addHtml } from '../../src/tools/report/picture/dom.js'
+import { addHtml, formatMs } from '../../src/tools/report/picture/dom.js'
 import type { RunSpec } from '../../src/tools/report/picture/link.js'
 import type { ClickTarget } from '../../src/tools/report/picture/picture.js'
 import { type Change, describeChange } from '../engine/changes.js'
 import type { Ran } from '../engine/requests.js'
 import { element } from './elements.js'
 import { type Engine, Stopped } from './engine.js'
+import { FaultList } from './fault-list.js'
 import { Menu } from './menu.js'
 import { offersAt, offersForMessage } from './offers.js'
 import { RunView } from './run-view.js'
@@ -38,6 +39,7 @@ export class Comparison {
     Record<Side, { readonly view: RunView; readonly from: number; readonly to: number }>
   > = {}
   private readonly menu = new Menu(element('menu'))
+  private readonly faults = new FaultList(element('faults'), (changes) => this.change(changes))
 
   constructor(
     private readonly engine: Engine,
@@ -46,6 +48,11 @@ export class Comparison {
 
   get original(): Ran {
     return this.views.original!.ran
+  }
+
+  /** The run whose details are shown. */
+  get focused(): Ran {
+    return this.views[this.current]!.ran
   }
 
   /** Returns the selected time. */
@@ -58,6 +65,7 @@ export class Comparison {
     const before = [this.subject, this.changes] as const
     this.subject = subject
     this.changes = changes
+    this.shown = 'both'
     try {
       await this.run(true)
     } catch (error) {
@@ -72,6 +80,7 @@ export class Comparison {
   change(next: readonly Change[]): void {
     const before = this.changes
     this.changes = next
+    if (this.shown === 'original') this.shown = 'both'
     void this.options.work(async () => {
       try {
         await this.run(false)
@@ -113,17 +122,23 @@ export class Comparison {
     const window = picture?.window()
     const at = around ?? picture?.at()
     const isCompact = other !== undefined && shown === 'both'
+    // A picture takes the width that its place has when it is drawn.
+    element('original').hidden = other !== undefined && shown === 'changed'
+    element('changed').hidden = other === undefined || shown === 'original'
+    element('changed').classList.toggle('compact', isCompact)
     this.draw('original', ran, `${ran.scenario}, seed ${subject.seed}`, isCompact)
+    this.faults.show(ran, changes, isNew)
     if (other === undefined) {
       views.changed?.end()
       delete views.changed
       element('changed').replaceChildren()
-    } else this.draw('changed', other, 'changed run', isCompact, partingNote(other))
+    } else this.draw('changed', other, 'changed run', isCompact, partingNote(other, ran))
     element('fork').hidden = other === undefined
+    Object.assign(element('outcome'), { textContent: other?.outcome ?? '', className: other?.verdict ?? '' })
     element('changes').replaceChildren(...changes.map((one, i) => this.chip(one, other!.unused.includes(i))))
     element('node').replaceChildren(...ran.story.nodes.map((id) => new Option(id)))
     element('actions').hidden = false
-    this.focus(other === undefined ? 'original' : 'changed')
+    this.focus(other === undefined || shown === 'original' ? 'original' : 'changed')
     const now = views[this.current]!.picture
     now.look(...(window ?? views.original!.picture.window()))
     if (at !== undefined) now.select(at)
@@ -170,13 +185,10 @@ export class Comparison {
     this.menu.open(entries, picked.x, picked.y)
   }
 
-  /** Shows the details of one run, and both pictures or one of them. */
+  /** Shows the details of one run. */
   private focus(side: Side): void {
     const { views, shown } = this
     this.current = side
-    const hasBoth = views.changed !== undefined
-    element('original').hidden = hasBoth && shown === 'changed'
-    element('changed').hidden = !hasBoth || shown === 'original'
     views.original?.showDetails(side === 'original')
     views.changed?.showDetails(side === 'changed')
     for (const button of document.querySelectorAll<HTMLElement>('[data-view]'))
@@ -208,7 +220,7 @@ export class Comparison {
   }
 
   private chip(change: Change, isUnused: boolean): HTMLElement {
-    const text = describeChange(change)
+    const text = describeChange(change, this.original.faultsEnd)
     const chip = document.createElement('span')
     chip.className = isUnused ? 'chip unused' : 'chip'
     chip.append(text, isUnused ? ' (no effect: the run no longer has this message)' : '')
@@ -220,9 +232,11 @@ export class Comparison {
   }
 }
 
-function partingNote({ parting }: Ran): string {
+function partingNote({ parting, faultsEnd }: Ran, original: Ran): string {
   const { same = 0, at, text } = parting ?? {}
-  return at === undefined
-    ? 'Nothing else changed.'
-    : `The runs are the same for ${same} events. Then: ${text}`
+  const start =
+    at === undefined ? 'Nothing else changed.' : `The runs are the same for ${same} events. Then: ${text}.`
+  return faultsEnd === original.faultsEnd
+    ? start
+    : `${start} The recovery phase begins at ${formatMs(faultsEnd)} instead of ${formatMs(original.faultsEnd)}.`
 }

@@ -4,11 +4,12 @@ import { decodeText } from '../../src/engine/input/decode-text.js'
 import names from '../../scenarios/names.json' with { type: 'json' }
 import { reportStyle } from '../../src/tools/report/html/page.js'
 import { addHtml } from '../../src/tools/report/picture/dom.js'
-import type { Change } from '../engine/changes.js'
+import { type Change, LASTS } from '../engine/changes.js'
 import { Comparison, type Shown } from './comparison.js'
 import { element } from './elements.js'
 import { EXPLORE, given, type Given, handOver } from './address.js'
 import { Engine, Stopped } from './engine.js'
+import { describeFaultsEnd } from './offers.js'
 import { fromHash, toHash, type SharedRun, type RunSpec } from '../../src/tools/report/picture/link.js'
 
 const readText = async (file: File): Promise<string> =>
@@ -30,6 +31,8 @@ const runs = new Comparison(engine, { work, showStatus, moved: share })
 let editor: { text(): string; set(text: string): void } | undefined
 /** The files that the code in the editor can import. */
 let origin: RunSpec['origin']
+/** The value of `readPlanControls` for the run that is shown. */
+let planControls: string | undefined
 
 function showStatus(text: string, isError = false): void {
   status.textContent = text
@@ -73,6 +76,27 @@ function chosen(): RunSpec {
 async function begin(next: RunSpec, changes: readonly Change[] = [], at?: number): Promise<void> {
   seed.value = String(next.seed)
   await runs.begin(next, changes, at)
+  planControls = readPlanControls()
+  element('drop').hidden = next.plan === undefined
+}
+
+/** Returns the controls that a plan belongs to. */
+const readPlanControls = (): string =>
+  JSON.stringify([element('code').hidden && scenarios.value, seed.value, settings.value])
+
+/** Runs the subject of the controls. Another mistake or other code runs with the opened plan and its changes, so that a fix can be tried. */
+function runAgain(): Promise<void> {
+  const next = chosen()
+  if (readPlanControls() !== planControls) return begin(next)
+  const { mutant, ...shown } = runs.subject!
+  const isSamePlan = shown.plan !== undefined || (mutant === next.mutant && shown.code === next.code)
+  const servers = next.code === undefined ? next.mutant : mutant
+  const subject = {
+    ...shown,
+    ...(next.code !== undefined && { code: next.code }),
+    ...(servers && { mutant: servers }),
+  }
+  return begin(subject, isSamePlan ? runs.changes : [])
 }
 
 async function search(): Promise<void> {
@@ -92,8 +116,10 @@ async function openGiven({ failure, code, origin: files }: Given): Promise<void>
   else await begin(chosen())
 }
 
-async function openFile(text: string, code?: string): Promise<void> {
+/** @param givenCode - the module of its scenario. Default: the code in the editor, unless the package has that scenario */
+async function openFile(text: string, givenCode?: string): Promise<void> {
   const { subject: failed, digest } = await engine.ask({ kind: 'open', text })
+  const code = givenCode ?? (element('code').hidden || failed.scenario in names ? undefined : editor!.text())
   const stored = { ...failed, ...(code !== undefined && { code, origin }) }
   await choose(stored)
   await begin(stored)
@@ -106,8 +132,9 @@ async function openFile(text: string, code?: string): Promise<void> {
 /** Sets the controls. */
 async function choose({ scenario, mutant = '', code, parameters = {} }: RunSpec): Promise<void> {
   if (code !== undefined) return
+  await describe(scenario)
   scenarios.value = scenario
-  await describe()
+  if (!element('code').hidden) await toggleEditor()
   mistakes.value = mutant
   settings.value = Object.entries(parameters)
     .filter(([name, value]) => !settings.title.split(' ').includes(`${name}=${value}`))
@@ -116,8 +143,8 @@ async function choose({ scenario, mutant = '', code, parameters = {} }: RunSpec)
 }
 
 /** Shows the mutants and the parameters of the scenario. */
-async function describe(): Promise<void> {
-  const { summary, parameters, mutants } = await engine.ask({ kind: 'describe', scenario: scenarios.value })
+async function describe(scenario = scenarios.value): Promise<void> {
+  const { summary, parameters, mutants } = await engine.ask({ kind: 'describe', scenario })
   const values = Object.entries(parameters).map(([name, value]) => `${name}=${value}`)
   settings.placeholder = values[0] ?? 'none'
   settings.title = values.join(' ')
@@ -152,6 +179,7 @@ async function share(): Promise<void> {
 }
 
 async function copyLink(): Promise<void> {
+  if (planControls === undefined) throw new Error('There is no run to share. Click "run" first.')
   await share()
   try {
     await navigator.clipboard.writeText(location.href)
@@ -200,7 +228,8 @@ async function openLink({
 function listen(): void {
   const onClick = (id: string, task: () => Promise<void>): void =>
     element(id).addEventListener('click', () => void work(task))
-  onClick('run', () => begin(chosen()))
+  onClick('run', runAgain)
+  onClick('drop', () => begin(chosen()))
   onClick('search', search)
   onClick('edit', () => toggleEditor())
   onClick('play', () => handOver({ source: chosen() }))
@@ -209,14 +238,20 @@ function listen(): void {
   scenarios.addEventListener('change', () => void work(describe))
   const file = element<HTMLInputElement>('file')
   element('open').addEventListener('click', () => file.click())
-  file.addEventListener('change', () => void work(async () => openFile(await readText(file.files![0]))))
+  file.addEventListener('change', () => {
+    const picked = file.files!.item(0)
+    // Otherwise, choosing the same file again is no change.
+    file.value = ''
+    if (picked) void work(async () => openFile(await readText(picked)))
+  })
   for (const button of document.querySelectorAll<HTMLElement>('[data-view]'))
     button.addEventListener('click', () => runs.show(button.dataset.view as Shown))
   for (const button of document.querySelectorAll<HTMLElement>('[data-fault]'))
     button.addEventListener('click', () => {
       const at = Math.round(runs.at() * 1000) / 1000
       const node = element<HTMLSelectElement>('node').value
-      runs.change([...runs.changes, { kind: button.dataset.fault as 'crash', node, at }])
+      if (at >= runs.focused.faultsEnd) showStatus(describeFaultsEnd(runs.focused), true)
+      else runs.change([...runs.changes, { kind: button.dataset.fault as 'crash', node, at, lasts: LASTS }])
     })
   addEventListener('keydown', ({ key, target, ctrlKey, metaKey, altKey }) => {
     const isTyping = (target as Element).closest('input, select, .cm-editor') !== null

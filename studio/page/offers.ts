@@ -26,6 +26,9 @@ export function offersForMessage({ story, faultsEnd }: Ran, message: MessageTupl
   ]
 }
 
+export const describeFaultsEnd = ({ faultsEnd }: Ran): string =>
+  `Faults end at ${formatMs(faultsEnd)}. What comes later shows whether the system recovers, and cannot be changed.`
+
 /** Returns what can be changed at a clicked place: first headings and offers for the messages there, then for the node. */
 export function offersAt(ran: Ran, { at, node, messages }: ClickTarget): readonly (string | Offer)[] {
   const { nodes, types } = ran.story
@@ -34,17 +37,11 @@ export function offersAt(ran: Ran, { at, node, messages }: ClickTarget): readonl
     const heading = `${types[message[4]]} ${nodes[message[1]]} → ${nodes[message[2]]}`
     return offers.length === 0 ? [] : [heading, ...offers]
   })
-  if (at >= ran.faultsEnd) {
-    const end = `Faults end at ${formatMs(ran.faultsEnd)}.`
-    return [
-      ...forMessages,
-      `${end} What comes later shows whether the system recovers, and cannot be changed.`,
-    ]
-  }
+  if (at >= ran.faultsEnd) return [...forMessages, describeFaultsEnd(ran)]
   const kinds = ['crash', 'pause', 'cut off'] as const
   return [
     ...forMessages,
     `${node} at ${formatMs(at)}, for ${LASTS} ms`,
-    ...kinds.map((kind) => ({ text: kind, change: { kind, node, at } })),
+    ...kinds.map((kind) => ({ text: kind, change: { kind, node, at, lasts: LASTS } })),
   ]
 }

@@ -18,6 +18,7 @@ import { FieldWatch } from './fields.js'
 import { checkProperty, getStaffOf, type Lab, type Property } from './lab.js'
 import { nameOtherStep, nameStep } from './named-step.js'
 import type { Test } from './observed-run.js'
+import { ENDLESS_LOOP } from './steps.js'
 import { Witness } from './witness.js'
 import { decideVerdict } from '../../engine/input/gap.js'
 
@@ -242,7 +243,9 @@ async function loss(
           message: result.undecided.join('; '),
           ...blame,
         }
+  // A missing field may explain an error, but not an endless loop.
   const field =
+    !judgement.message?.includes(ENDLESS_LOOP) &&
     (options.explain !== false || judgement.verdict === 'undecided') &&
     (await missingField(property, trial.test, server, { seed, plan, quiet: true }))
   if (field) {

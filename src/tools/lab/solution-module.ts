@@ -1,5 +1,6 @@
 /** Runs the modules of a solution with the same global variables in each version of Node and in a browser. */
-import { assertCommonPattern, countingSteps, STEP, TYPE_OF } from './steps.js'
+import { assertCommonPattern, COUNTER, instrument, TYPE_OF } from './instrument.js'
+import type { ModuleCounter } from './steps.js'
 
 /** The determinism guard never replaces these, and loops use them often. Variables are faster than names that `with` looks up. */
 const FREQUENT = 'undefined Infinity NaN Object Array Number String Math JSON Map Set Promise'.split(' ')
@@ -96,13 +97,12 @@ export type RunModule = (module: Module, require: (name: string) => unknown, glo
 /**
  * Compiles CommonJS code of a solution. Lines keep their numbers.
  *
- * @param step - called for each step of the code
  * @param evaluate - returns the value of an expression, outside of strict mode
  * @throws SyntaxError
  */
 export function solutionModule(
   code: string,
-  step: () => void,
+  counter: ModuleCounter,
   evaluate: (expression: string) => unknown,
 ): RunModule {
   const words = code.match(/[\w$]+/g) ?? []
@@ -110,12 +110,12 @@ export function solutionModule(
     words.filter((word) => word in globalThis && !COMMON.has(word) && !OWN.includes(word)),
   )
   // The command's compiler turns `import()` into `jitiImport`. The innermost function lets a solution declare any of these names.
-  const variables = `module, exports, require, jitiImport, ${STEP}, ${TYPE_OF}, { ${OWN.join(', ')} }`
-  const run = `function (${variables}) {(function () {${countingSteps(code.replace(/^#!/, '//'), hidden)}\n})()}`
+  const variables = `module, exports, require, jitiImport, ${COUNTER}, ${TYPE_OF}, { ${OWN.join(', ')} }`
+  const run = `function (${variables}) {(function () {${instrument(code.replace(/^#!/, '//'), hidden)}\n})()}`
   const create = evaluate(`(function () { with (arguments[0]) return ${run} })`)
   const compiled = (create as (scope: object) => (...given: unknown[]) => void)(hiding(hidden))
   return (module, require, globals) => {
     const later = (name: string): Promise<unknown> => Promise.resolve().then(() => require(name))
-    compiled(module, module.exports, require, later, step, typeOf, globals)
+    compiled(module, module.exports, require, later, counter, typeOf, globals)
   }
 }

@@ -10,8 +10,10 @@ import { requestsOf } from './shoot.js'
 import { staged } from './staged.js'
 import { instantiateScenario } from '../../../src/runs/run/scenario-instance.js'
 
-const WALKS = 600
+const WALKS = 700
 const LONGEST_WALK = 40
+/** The first walks neither crash a node nor wait, because the stage shows nothing of a node that is down. */
+const VISIBLE_WALKS = 100
 
 /** Returns the moves; undefined if no walk has found any. */
 export async function findHint(play: Play, onProgress: (text: string) => void): Promise<Move[] | undefined> {
@@ -43,10 +45,11 @@ export async function findHint(play: Play, onProgress: (text: string) => void): 
   }
   for (let walk = 0; walk < WALKS; walk++) {
     if (walk % 20 === 0) onProgress(`searching: attempt ${walk + 1} of ${WALKS}`)
-    const random = new RandomStreams(walk).get('hint')
+    const random = new RandomStreams(walk < VISIBLE_WALKS ? WALKS + walk : walk - VISIBLE_WALKS).get('hint')
     const taken: Move[] = []
     // Each walk prefers other kinds of moves.
     const weights = [12, 2, ...Array.from({ length: 4 }, () => random.pick([0, 0, 1, 4]))]
+    if (walk < VISIBLE_WALKS) weights.splice(3, 3, 2, 0, 0)
     // Many flaws need a node that has missed some news. So each walk never delivers some types of messages.
     const withheld = new Map<string, boolean>()
     const isOffered = (type: string): boolean => {

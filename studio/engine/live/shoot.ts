@@ -59,7 +59,7 @@ export async function shoot(play: Play, around?: number): Promise<Film> {
   if (driver === 'lesson') {
     const film = await shot(0, OF_LESSON)
     if (film.hasMore) throw new Error(`This lesson has more than ${OF_LESSON} events.`)
-    return { ...film, shown: around ?? film.start }
+    return { ...film, shown: Math.min(around ?? film.start, film.frames.length - 1) }
   }
   // A run without frames finds the place.
   const place = around === undefined ? await shot(Infinity, Infinity) : undefined

@@ -9,6 +9,7 @@ import { Home } from './home.js'
 import type { OpenLab } from './lab.js'
 import { isNarrow } from './layout.js'
 import { Player, prefersStillness } from './player.js'
+import { resume } from './resume.js'
 import { Screen } from './screen.js'
 import { adoptProgress, applyTheme } from './stored.js'
 import style from './style.css'
@@ -32,7 +33,7 @@ const codeIn = ({ code, origin, lab: solved, module }: Source): string =>
     .join('\n')
 
 function App(): JSX.Element {
-  const screen = player.film && <Screen player={player} onLeave={lab && (() => player.close())} />
+  const screen = player.film && <Screen player={player} onLeave={lab && (() => history.back())} />
   // The page of a lab stays while it shows a run, so that the editor keeps its place.
   if (lab ?? screen)
     return (
@@ -136,7 +137,7 @@ async function start(): Promise<void> {
   const own = [given.play?.source ?? given, ...items.filter((one) => one.kind !== 'lab')]
   if (code !== '' && !own.some((source) => codeIn(source) === code)) return void (unconfirmed = play)
   if (given.watch && code !== '') watch(given.watch, play)
-  await player.open(play)
+  await player.open(isEmbedded ? play : resume(play, player))
   if (isEmbedded && player.film !== undefined && !prefersStillness()) player.toggle()
 }
 

@@ -12,7 +12,7 @@ import { download } from './keep.js'
 import style from './lab.css'
 import { Markdown } from './markdown.js'
 import type { Player } from './player.js'
-import { Sheet } from './sheet.js'
+import { ignoreDoubleClick, Sheet, WATCHING } from './sheet.js'
 import { codeIn, withScore } from './solution-file.js'
 import { VersionList } from './version-list.js'
 import { beginningOf, Work } from './work.js'
@@ -45,6 +45,11 @@ export function openLab(item: LabItem, player: Player, draw: () => void): OpenLa
       grader.load()
       draw()
     })
+  // A watched run has its own entry in the history.
+  addEventListener('popstate', ({ state }) => {
+    if (state !== WATCHING) player.close()
+    else if (player.play) void player.open(player.kept)
+  })
   addEventListener('beforeunload', (event) => void (work.isAtRisk && event.preventDefault()))
   return { grader, page: () => <LabPage item={item} work={work} grader={grader} player={player} /> }
 }
@@ -164,13 +169,14 @@ function Actions({ item, work, grader, onGrade }: Props & { readonly onGrade: ()
   }
   return (
     <div class="bar">
-      <button id="grade" onClick={grader.current === undefined ? grade : () => grader.stop()}>
-        {grader.current === undefined ? 'grade' : 'stop'}
+      <button id="grade" aria-disabled={grader.current !== undefined} onClick={ignoreDoubleClick(grade)}>
+        grade
       </button>
       <button onClick={save}>download {name}</button>
       <button onClick={() => upload.current!.click()}>open a file</button>
       <input ref={upload} type="file" hidden onChange={({ currentTarget }) => void open(currentTarget)} />
       <button onClick={() => work.replace(beginningOf(item), 'before "start again"')}>start again</button>
+      {grader.current !== undefined && <button onClick={() => grader.stop()}>stop</button>}
       {refusal && (
         <p role="alert" class="note broken">
           {refusal}

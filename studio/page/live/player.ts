@@ -148,7 +148,11 @@ export class Player {
     const { hint } = this
     const follows =
       hint?.frame === this.position && JSON.stringify(moves) === JSON.stringify(hint.moves.slice(0, 1))
+    const before = this.position
     await this.open({ ...play, moves: [...play.moves, ...moves] })
+    // What follows a violation may hide it, so a wait ends there.
+    const first = this.film?.broken.find(({ frame }) => frame > before && frame < this.position)
+    if (first && moves.at(-1)?.kind === 'advance') this.jump(first.frame)
     if (follows && hint.moves.length > 1) this.hint = { moves: hint.moves.slice(1), frame: this.position }
   }
 

@@ -16,6 +16,15 @@ interface Props {
 
 const MARKS = { pass: '✓', fail: '✕', undecided: '?' }
 
+/** The state of the history's entry for a run that is watched. */
+export const WATCHING = 'watching'
+
+/** Returns a handler that acts only on the first click of a double click. */
+export const ignoreDoubleClick =
+  (act: () => void) =>
+  ({ detail }: MouseEvent): void =>
+    detail > 1 ? undefined : act()
+
 /** The score sheet of a lab. */
 export function Sheet(props: Props): JSX.Element {
   const { item, grader, player, text, goTo } = props
@@ -35,11 +44,13 @@ export function Sheet(props: Props): JSX.Element {
       {error?.line !== undefined && (
         <button onClick={() => goTo(error.line!)}>go to line {error.line}</button>
       )}
-      {!isIdle && current !== 'loading' && <button onClick={() => grader.skip()}>skip this property</button>}
+      {!isIdle && current !== 'loading' && (
+        <button onClick={ignoreDoubleClick(() => grader.skip())}>skip this property</button>
+      )}
       {grader.isProvisional && (
         <p class="note">
           This score is provisional. This browser cannot detect errors in async methods that your code does
-          not await, and they cost points in the final grading. To find them, use Chrome or Edge.
+          not await, and they cost points in the final grading. To find them, use Chrome, Edge or Firefox.
         </p>
       )}
       {isChanged && <p class="note">The code has changed since this grading.</p>}
@@ -92,10 +103,12 @@ function Property({ grader, player, text, goTo, name, points, isFirstLost }: Pro
   const isIdle = grader.current === undefined
   const unjudged =
     row !== undefined || (isIdle && grader.text !== undefined) ? `${points} not judged` : points
+  const line = row?.line ?? row?.methodLine
   const [isOpening, setOpening] = useState(false)
   const watch = async (): Promise<void> => {
     setOpening(true)
     await player.open({ source: { lab: grader.filesWith(grader.text!), property: name } })
+    if (player.film !== undefined && history.state !== WATCHING) history.pushState(WATCHING, '')
     setOpening(false)
   }
   return (
@@ -111,7 +124,7 @@ function Property({ grader, player, text, goTo, name, points, isFirstLost }: Pro
         {(verdict === 'pass' || (verdict && row!.hasRun)) && (
           <button
             disabled={player.busy > 0 && !isOpening}
-            onClick={() => (isOpening ? player.engine.stop() : void watch())}
+            onClick={ignoreDoubleClick(() => (isOpening ? player.engine.stop() : void watch()))}
           >
             {isOpening ? 'stop' : 'watch this run'}
           </button>
@@ -120,19 +133,17 @@ function Property({ grader, player, text, goTo, name, points, isFirstLost }: Pro
         <button disabled={!isIdle} onClick={() => void grader.grade(text, [name])}>
           grade only this
         </button>
-        {verdict && row!.line !== undefined && (
-          <button onClick={() => goTo(row!.line!)}>go to line {row!.line}</button>
-        )}
+        {verdict && line !== undefined && <button onClick={() => goTo(line)}>go to line {line}</button>}
       </p>
     </details>
   )
 }
 
-function Reasons({ verdict, message, rule, method, output, isOutdated }: Row): JSX.Element {
+function Reasons({ verdict, message, rule, method, helpers, change, output, isOutdated }: Row): JSX.Element {
   const label = isOutdated ? 'earlier' : verdict === 'fail' ? 'wrong' : (verdict ?? 'not judged')
   return (
     <dl>
-      {Object.entries({ [label]: message, rule, method }).map(
+      {Object.entries({ [label]: message, rule, method, 'also ran': helpers, changed: change }).map(
         ([name, text]) => text !== undefined && [<dt>{name}</dt>, <dd>{text}</dd>],
       )}
       {output !== undefined && [

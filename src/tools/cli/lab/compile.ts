@@ -4,6 +4,7 @@ import { decodeSource, rejectZeroBytes } from '../../../engine/input/decode-text
 import { InputError } from '../../../engine/input/index.js'
 import { createJiti } from '../../system/jiti.js'
 import { cacheFolder, version } from '../../system/own-package.js'
+import { findCause, type SyntaxMistake } from '../../lab/unclosed.js'
 
 // The cache is separate, because other commands compile the same files with other options.
 const compiler = createJiti(import.meta.url, { fsCache: join(cacheFolder(), `solutions-${version()}`) })
@@ -25,7 +26,7 @@ export function compile(path: string, name: string): string {
   // On a syntax error, jiti does not throw, but emits a module that exports the error.
   const error = /^exports\.__JITI_ERROR__ = (.*)$/.exec(code)?.[1]
   if (error === undefined) return code
-  const { line, message } = JSON.parse(error) as { line: number; message: string }
+  const { line, message } = findCause(source, JSON.parse(error) as SyntaxMistake)
   const reason = message.replace(`${path}: `, '').trim()
   throw new InputError('', `${name}${line > 0 ? `:${line}` : ''} has a syntax error: ${reason}`)
 }

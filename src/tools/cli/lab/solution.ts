@@ -1,4 +1,3 @@
-import escapeStringRegexp from 'escape-string-regexp'
 import { InputError, findThrowLocation, appendLocation } from '../../../engine/input/index.js'
 import type { Env, Process, ProcessFactory } from 'seedbed'
 import type { Lab } from 'seedbed/lab'
@@ -12,7 +11,9 @@ import { compile, readSourceText } from './compile.js'
 import { IMPORTS } from '../../lab/advice.js'
 import { alignBuiltIns } from '../../lab/newer-built-ins.js'
 import { newGlobals, type RunModule, solutionModule } from '../../lab/solution-module.js'
-import { isAsyncCode, Steps } from '../../lab/steps.js'
+import { isAsyncCode } from '../../lab/instrument.js'
+import { findMethodLine } from '../../lab/method-line.js'
+import { Steps } from '../../lab/steps.js'
 import { parseCopyNumber } from './solution-file.js'
 
 const IMPORT_SUFFIXES = ['', '.ts', '.mts', '.js', '.mjs', '.cjs', '/index.ts', '/index.js']
@@ -70,14 +71,9 @@ export class Solution {
 
   /** Returns `file:line` of a method; undefined if it is not found. */
   placeOf(method: string): string | undefined {
-    const name = escapeStringRegexp(method)
-    const declared = new RegExp(
-      `^\\s*(?:(?:async|private|protected|public|override|readonly)\\s+)*${name}\\s*[(<=]`,
-    )
     for (const path of this.compiled.keys()) {
-      const lines = readSourceText(path).split(/\r\n?|\n/)
-      const line = lines.findIndex((text) => declared.test(text))
-      if (line >= 0) return `${this.nameOf(path)}:${line + 1}`
+      const line = findMethodLine(readSourceText(path), method)
+      if (line !== undefined) return `${this.nameOf(path)}:${line}`
     }
     return undefined
   }
@@ -145,7 +141,7 @@ export class Solution {
       const code = compile(path, this.nameOf(path))
       const evaluate = (expression: string): unknown =>
         (compileFunction(`return ${expression}`, [], { filename: path }) as () => unknown)()
-      module = solutionModule(code, this.steps.take, evaluate)
+      module = solutionModule(code, this.steps.createCounter(path), evaluate)
       this.steps.hasAsyncCode ||= isAsyncCode(code)
       this.compiled.set(path, module)
     }

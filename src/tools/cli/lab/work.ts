@@ -43,7 +43,7 @@ async function gradeEachProperty(task: GradingTask, send: SendMessage): Promise<
     send({ begun: property.name })
     solution.steps.beginProperty()
     // Reset the step budget during shrinking, so that those runs do not exhaust it.
-    const onShrinking = report === undefined ? undefined : (): void => solution.steps.beginProperty()
+    const onShrinking = report === undefined ? undefined : (): void => solution.steps.renew()
     const judgement = await judge(property, solution.server, { ...options, shrink: isFirst, onShrinking })
     const isReported = report !== undefined && (await writeReport(report, judgement))
     // Flush stderr first, because the command kills this process after the last result.

@@ -95,9 +95,13 @@ export async function decodeFromUrl<T>(text: string): Promise<T> {
   }
 }
 
-function transformBytes(
+/** Reads the stream itself, because `Response` makes Firefox log an error for an incomplete link. */
+async function transformBytes(
   data: string | Uint8Array<ArrayBuffer>,
   stream: CompressionStream | DecompressionStream,
 ): Promise<ArrayBuffer> {
-  return new Response(new Blob([data]).stream().pipeThrough(stream)).arrayBuffer()
+  const reader = new Blob([data]).stream().pipeThrough<Uint8Array<ArrayBuffer>>(stream).getReader()
+  const chunks: Uint8Array<ArrayBuffer>[] = []
+  for (let next = await reader.read(); !next.done; next = await reader.read()) chunks.push(next.value)
+  return new Blob(chunks).arrayBuffer()
 }

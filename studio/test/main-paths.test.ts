@@ -1,0 +1,298 @@
+// @module-tag long
+/** What users do most in the studio, a lesson and a lab. All tests share one page. `SHOTS=FOLDER` saves screenshots. */
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { type Browser, type Page } from 'playwright-core'
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import { root } from '../../scripts/entries.mjs'
+import { idle, installed, startBrowser, studio } from './browser.js'
+
+const FAILURE = `${root}test/released/failures/raft-stale-reads-reads-without-round-seed-22-be962ecb.json`
+const SHOP = readFileSync(`${root}labs/circuit-breaker/shop.ts`, 'utf8')
+const SERVE = '    // Wrong: the shop also calls'
+
+/** Returns the first solution of the lab with code before a text, and the line of that code. */
+function insert(code: string, before = SERVE): { text: string; line: number } {
+  const start = SHOP.slice(0, SHOP.indexOf(before))
+  return { text: `${start}${code}\n${SHOP.slice(start.length)}`, line: start.split('\n').length }
+}
+
+const folder = mkdtempSync(join(tmpdir(), 'seedbed-browsers-'))
+const course = join(folder, 'course.html')
+afterAll(() => rmSync(folder, { recursive: true }))
+
+describe.skipIf(installed === undefined)('in a browser', () => {
+  let browser: Browser
+  let page: Page
+  const errors: string[] = []
+  const button = (text: string) => page.locator(`button:text-is("${text}")`).first()
+  const shoot = (view: string) =>
+    process.env.SHOTS && page.screenshot({ path: `${process.env.SHOTS}/${view}.png` })
+
+  async function open(address: string) {
+    await page.goto('about:blank')
+    await page.goto(address)
+  }
+
+  beforeAll(async () => {
+    browser = await startBrowser()
+    page = await browser.newPage({ viewport: { width: 1280, height: 720 } })
+    page.setDefaultTimeout(60_000)
+    page.on('pageerror', ({ message }) => errors.push(message))
+  })
+  afterEach(() => expect(errors.splice(0)).toEqual([]))
+  afterAll(() => browser?.close())
+
+  describe('a failure in the studio', () => {
+    const digest = (side: string) => page.innerText(`#${side} .digest`)
+    const partition = () => page.locator('#faults li', { hasText: 'partition' })
+    let stored: string
+
+    async function openFile(file = FAILURE) {
+      await page.evaluate(() => document.querySelector('#original')!.replaceChildren())
+      await page.setInputFiles('#file', file)
+      await page.locator('#original .digest').waitFor()
+      await idle(page)
+    }
+
+    async function click(target: ReturnType<Page['locator']>) {
+      await target.click()
+      return idle(page)
+    }
+
+    beforeAll(async () => {
+      await open(`${studio}#/explore`)
+      await idle(page)
+      await openFile()
+      stored = await digest('original')
+    })
+
+    it('keeps its plan when it is run, also with correct servers', async () => {
+      await shoot('opened')
+      await click(button('run'))
+      expect(await page.innerText('#original > h2')).toContain('failed')
+      expect(await digest('original')).toBe(stored)
+      const faults = await page.innerText('#faults')
+      await page.selectOption('#mutant', '')
+      await click(button('run'))
+      expect(await page.innerText('#original > h2')).not.toContain('failed')
+      expect(await page.innerText('#faults')).toBe(faults)
+      await click(button('run the seed'))
+      expect(await page.innerText('#faults')).not.toBe(faults)
+    })
+
+    it('opens again, and in UTF-16', async () => {
+      // A browser reports no change if the field still has the file.
+      expect(await page.inputValue('#file')).toBe('')
+      for (const isBigEndian of [false, true]) {
+        const bytes = Buffer.from(`\uFEFF${readFileSync(FAILURE, 'utf8')}`, 'utf16le')
+        writeFileSync(join(folder, 'wide.json'), isBigEndian ? bytes.swap16() : bytes)
+        await openFile(join(folder, 'wide.json'))
+        expect(await digest('original')).toBe(stored)
+      }
+    })
+
+    it('passes without its fault, beside the original and in a link', async () => {
+      await openFile()
+      await click(partition().getByText('remove'))
+      await shoot('removed')
+      expect(await page.innerText('#outcome')).toBe('linearizable no longer fails.')
+      expect(await page.locator('section > h2 .verdict').allInnerTexts()).toEqual(['failed', 'passed'])
+      const changed = await digest('changed')
+      await click(button('run'))
+      await click(button('copy a link'))
+      await open(await page.evaluate(() => location.href))
+      await idle(page)
+      expect([await digest('original'), await digest('changed')]).toEqual([stored, changed])
+      expect(await page.innerText('.chip')).toMatch(/^without: at \d+ ms partition/)
+    })
+
+    it('shows the states of the selected run', async () => {
+      await openFile()
+      await click(partition().getByText('remove'))
+      for (const side of ['original', 'changed']) {
+        await click(page.locator(`[data-view=${side}]`))
+        expect(await page.locator('[id$=-details]:not([hidden])').getAttribute('id')).toBe(`${side}-details`)
+      }
+    })
+
+    it('runs a changed fault, and keeps no invalid one', async () => {
+      await openFile()
+      const edit = async (by: number) => {
+        await partition().getByText('change').click()
+        const at = Number(await page.inputValue('#faults [name=at]'))
+        await page.fill('#faults [name=until]', String(at + by))
+        await shoot('edit')
+        return click(button('apply'))
+      }
+      await edit(1)
+      expect(await page.innerText('#outcome')).toBe('linearizable no longer fails.')
+      await edit(5000)
+      expect(await page.innerText('#outcome')).toMatch(/^linearizable still fails/)
+      expect(await edit(-1)).toMatch(/until: .* is not after/)
+      expect(await page.locator('.chip').count()).toBe(1)
+      await click(partition().getByText('restore'))
+      expect(await page.isVisible('#changed')).toBe(false)
+    })
+
+    it('lets an added fault last as long as it says', async () => {
+      await openFile()
+      // This row is shortly before the end of the faults.
+      await page.locator('#original .list tr[data-at]', { hasText: 'partition' }).first().click()
+      await page.selectOption('#node', 'n2')
+      await click(button('pause'))
+      await shoot('added')
+      const at = Number(/at ([\d.]+) ms, for 500 ms/.exec(await page.innerText('.chip'))![1])
+      expect((await page.innerText('#changed .note')).replaceAll(',', '')).toContain(
+        `The recovery phase begins at ${at + 500} ms`,
+      )
+    })
+
+    it('says that a link is incomplete', async () => {
+      await openFile()
+      const address = await page.evaluate(() => location.href)
+      for (const cut of [1, 40]) {
+        await open(address.slice(0, -cut))
+        expect(await idle(page)).toBe('This link is incomplete. Copy the whole address.')
+      }
+      expect(await click(button('copy a link'))).toMatch(/^There is no run to share/)
+    })
+  })
+
+  describe('a course', () => {
+    const ready = () => page.waitForSelector('main[aria-busy=false]')
+
+    async function type(text: string) {
+      await page.locator('.cm-content').focus()
+      await page.keyboard.press('Control+a')
+      await page.evaluate((code) => document.execCommand('insertText', false, code), text)
+    }
+
+    async function grade(text: string, trigger = button('grade')) {
+      await type(text)
+      await trigger.click()
+      await ready()
+      return page.innerText('.sheet')
+    }
+
+    beforeAll(() => {
+      writeFileSync(
+        join(folder, 'course.md'),
+        '- lesson: timeouts\n- lesson: break-raft\n- lab: circuit-breaker\n',
+      )
+      const args = ['studio', 'course.md', '--no-open', '--out', course]
+      execFileSync(process.execPath, [`${root}dist/cli/main.js`, ...args], { cwd: folder })
+    })
+
+    it('shows the same step of a lesson after a reload, and the first one after a return', async () => {
+      await open(`file://${course}#/lessons/timeouts`)
+      await ready()
+      for (const step of [2, 3]) {
+        await page.click('#next')
+        await page.locator('#toggle', { hasText: 'play' }).waitFor()
+        expect(await page.innerText('#place')).toContain(`step ${step} of`)
+      }
+      const place = await page.innerText('#place')
+      await page.reload()
+      expect(await page.innerText('#place')).toBe(place)
+      await page.click('text=‹ course')
+      await page.click('a[href$=timeouts]')
+      expect(await page.innerText('#place')).toContain('step 1 of')
+    })
+
+    it('shows two leaders after the last hint of "Break Raft"', async () => {
+      await open(`file://${course}#/lessons/break-raft`)
+      for (let hint = ''; !hint.includes('No other move');) {
+        await ready()
+        await button('hint').click()
+        hint = await page.getByText(/^Hint: /).innerText()
+        const [, move, node, from, to] = /^Hint: (.*?(?:of (n\d) run out|from (n\d) to (n\d)))/.exec(hint)!
+        const entry = page.locator('dialog button', { hasText: move })
+        const openers = node ? `[data-node=${node}]` : `.message:text-matches("${from}→[n0-9,]*${to}")`
+        for (const opener of await page.locator(openers).all()) {
+          await opener.click()
+          if ((await entry.count()) > 0) break
+          await page.keyboard.press('Escape')
+        }
+        await entry.first().click()
+      }
+      await page.locator('.check.broken').waitFor()
+      await shoot('leaders')
+      expect(await page.locator('.node .role', { hasText: 'leader' }).count()).toBe(2)
+    })
+
+    describe('in a lab', () => {
+      beforeAll(async () => {
+        await open(`file://${course}#/labs/circuit-breaker`)
+        await ready()
+      })
+
+      it('grades once at a double click, and names the line of a failed check', async () => {
+        await button('grade').dblclick({ delay: 50 })
+        await ready()
+        await shoot('graded')
+        expect(await page.innerText('#score')).toMatch(/^\d+ of 100 points$/)
+        const [, method, line] = /method\s+(\w+) \(shop\.ts:(\d+)\)/.exec(
+          await page.innerText('details[open]'),
+        )!
+        await button(`go to line ${line}`).click()
+        expect(await page.innerText('.cm-activeLine')).toContain(`${method}(`)
+      })
+
+      it('returns from a run to the code with Back', async () => {
+        await page.locator('details[open] button', { hasText: 'watch' }).click()
+        await page.locator('.caption', { hasText: 'Failed' }).waitFor()
+        await shoot('watch')
+        await page.evaluate(() => history.back())
+        await page.locator('.cm-content').waitFor()
+        expect(await page.innerText('.cm-content')).toContain('export class Shop')
+        await page.evaluate(() => history.forward())
+        await button('‹ lab').click()
+        await page.locator('.cm-content').waitFor()
+      })
+
+      it.each([
+        [
+          'persists',
+          "for (const log = []; ; ) {\n log.push({ id })\n this.env.disk.replace('log', [{ log: [...log] }])\n this.env.disk.flush() }",
+          SERVE,
+        ],
+        [
+          'sends',
+          "while (true)\n for (const peer of this.env.peers)\n this.env.send(peer, { type: 'charge', id, amount })",
+          SERVE,
+        ],
+        ['does nothing', 'for (;;);', SERVE],
+        ['is in the constructor', 'ready = (() => { for (;;); })()', '  /** The calls that wait'],
+      ])('names the line of an endless loop that %s', async (view, code, before) => {
+        const { text, line } = insert(code, before)
+        const sheet = await grade(text)
+        await shoot(view)
+        expect(sheet).toMatch(/^0 of 100 points\n/)
+        expect(sheet).toMatch(new RegExp(`endless loop.* at shop\\.ts:${line}\\n[^]*go to line ${line}\\b`))
+      })
+
+      it.each([
+        ['an endless loop in the module', 'while (true) {}', 'export class', 0],
+        ['an unclosed string', "const text = 'a", SERVE, 0],
+        ['an unclosed brace', 'export function pay() {\n  if (true) {\n    return\n}', 'export class', 1],
+        ['a mistake in a callback', 'this.env.peers.map((peer) => {\n peer peer\n})', SERVE, 1],
+      ])('names the line of %s', async (_, code, before, offset) => {
+        const { text, line } = insert(code, before)
+        expect(await grade(text)).toMatch(new RegExp(`^Line ${line + offset}: `))
+      })
+
+      it('names the line of a thrown error, also in a promise that is not awaited', async () => {
+        for (const code of [
+          "this.env.send('nobody', { type: 'charge', id, amount })",
+          'void (async () => this.missing.field)()',
+        ]) {
+          const { text, line } = insert(code)
+          expect(await grade(text)).toMatch(new RegExp(`^0 of 100 points\\n[^]*at shop\\.ts:${line}\\b`))
+        }
+      })
+    })
+  })
+})
