@@ -48,8 +48,13 @@ const markShortWords = (text: string): string =>
 
 /** Splits a page at its headings, so that the search leads to the right place. */
 function sectionsOf(page: DocumentReflection): Section[] {
-  // The short sections of the reference would otherwise precede every guide.
-  const relevanceBoost = /^docs\/(?!api)/.test(sourceOf(page)!) ? 1 : 0.4
+  // The short sections of the reference and of the contents would otherwise precede every guide.
+  const source = sourceOf(page)!
+  const relevanceBoost = source.startsWith('docs/guides/')
+    ? 1.3
+    : /^docs\/(?!api|README)/.test(source)
+      ? 1
+      : 0.4
   const slugger = new Slugger({ lowercase: true })
   const texts = page.content
     .map(({ text }) => text)
@@ -115,11 +120,16 @@ export function siteTheme(app: Application): void {
     index.searchResults = index.searchResults.flatMap((page) =>
       page.isDocument() && sourceOf(page)!.endsWith('.md') ? sectionsOf(page) : [],
     )
-    index.searchResults.forEach(({ name, content }: DocumentReflection, i) => {
+    ;(index.searchResults as Section[]).forEach(({ name, content, parent }, i) => {
       const text = content.map((part) => part.text).join('')
-      index.searchFields[i] = { shortTitle: markShortWords(name), short: markShortWords(text) }
+      index.searchFields[i] = {
+        page: parent!.name,
+        shortTitle: markShortWords(name),
+        short: markShortWords(text),
+      }
     })
-    Object.assign(index.searchFieldWeights, { shortTitle: 100, short: 5 })
+    // Few titles have a short name, and lunr lowers the score of a field that is longer than its average.
+    Object.assign(index.searchFieldWeights, { page: 5, shortTitle: 1000, short: 5 })
   })
   app.renderer.on(PageEvent.END, (page) => {
     const up = '../'.repeat(page.url.split('/').length - 1)

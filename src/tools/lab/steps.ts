@@ -227,7 +227,13 @@ export class Steps {
     }
     const sleep = env.sleep.bind(env)
     const call = env.call.bind(env)
-    env.sleep = (ms) => sleep(ms).then(wake)
+    // No time passes in a sleep of 0 ms, so the calls of a loop with such sleeps add up.
+    const resume = (): void => {
+      const { calls, effortBeforeEvent } = this
+      this.beginEvent(input)
+      Object.assign(this, { calls, effortBeforeEvent })
+    }
+    env.sleep = (ms) => sleep(ms).then(ms === 0 ? resume : wake)
     env.call = (...given) =>
       call<never>(...given).then(wake, (error: unknown) => {
         this.beginEvent(input)

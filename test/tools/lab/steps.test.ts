@@ -51,6 +51,7 @@ describe('an endless loop is named by its line', () => {
     'for (let i = 0; !this.log.includes(i); i++)\n this.log.push(i)',
     "for (let i = 0, all = {}; ; i++)\n all = { ...all, ['k' + i]: i }",
     'for (;;)\n await Promise.resolve()',
+    'for (;;)\n await this.env.sleep(0)',
     'outer: for (;;)\n for (let i = 0; ; i++)\n if (i > 5000) continue outer',
   ])('%j', async (body) => expect(await messageOf(body)).toMatch(/endless loop: .* at mine\.js:10$/))
 
