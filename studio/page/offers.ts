@@ -27,7 +27,7 @@ export function offersForMessage({ story, faultsEnd }: Ran, message: MessageTupl
 }
 
 export const describeFaultsEnd = ({ faultsEnd }: Ran): string =>
-  `Faults end at ${formatMs(faultsEnd)}. What comes later shows whether the system recovers, and cannot be changed.`
+  `Faults end at ${formatMs(faultsEnd)}. The rest of the run shows whether the system recovers, and cannot be changed.`
 
 /** Returns what can be changed at a clicked place: first headings and offers for the messages there, then for the node. */
 export function offersAt(ran: Ran, { at, node, messages }: ClickTarget): readonly (string | Offer)[] {

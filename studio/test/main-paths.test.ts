@@ -1,5 +1,5 @@
 // @module-tag long
-/** What users do most in the studio, a lesson and a lab. All tests share one page. `SHOTS=FOLDER` saves screenshots. */
+/** Tests of the common tasks in the studio, a lesson and a lab. All tests share one page. `SHOTS=FOLDER` saves screenshots. */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

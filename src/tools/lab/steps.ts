@@ -231,7 +231,7 @@ export class Steps {
     const resume = (): void => {
       const { calls, effortBeforeEvent } = this
       this.beginEvent(input)
-      Object.assign(this, { calls, effortBeforeEvent })
+      Object.assign(this, { calls, effortBeforeEvent, nextCheck: 0 })
     }
     env.sleep = (ms) => sleep(ms).then(ms === 0 ? resume : wake)
     env.call = (...given) =>

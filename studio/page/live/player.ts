@@ -150,7 +150,7 @@ export class Player {
       hint?.frame === this.position && JSON.stringify(moves) === JSON.stringify(hint.moves.slice(0, 1))
     const before = this.position
     await this.open({ ...play, moves: [...play.moves, ...moves] })
-    // What follows a violation may hide it, so a wait ends there.
+    // Later events may hide a violation, so a wait ends at the first one.
     const first = this.film?.broken.find(({ frame }) => frame > before && frame < this.position)
     if (first && moves.at(-1)?.kind === 'advance') this.jump(first.frame)
     if (follows && hint.moves.length > 1) this.hint = { moves: hint.moves.slice(1), frame: this.position }
