@@ -1,5 +1,4 @@
 import type { Fault, Plan } from 'seedbed'
-import { isCommand } from '../../src/runs/search/shrink/operator-tasks.js'
 
 /** A message, as a plan names it, with its text, so that a reader and the engine can tell whether it is still the same. */
 interface NamedMessage {
@@ -78,7 +77,9 @@ const findLastEnd = (changes: readonly Change[], faultsEnd: number): number =>
 
 /** Returns a fault that ends at this time at the latest, also if the faults of its plan end later. */
 const endBy = (fault: Fault, end: number): Fault =>
-  fault.at < end && (fault.until ?? Infinity) > end && !isCommand(fault) ? { ...fault, until: end } : fault
+  fault.at < end && (fault.until ?? Infinity) > end && fault.fault !== 'operate'
+    ? { ...fault, until: end }
+    : fault
 
 /**
  * Returns the plan with these changes. Everything before a change stays as it was. If a changed fault lasts beyond the end of the faults,

@@ -4,6 +4,7 @@ import { mutantNamed, mutantsOf, scenarioNamed } from '../../scenarios/by-name.j
 import { buildStateTimeline } from '../../src/tools/report/html/states.js'
 import { buildDiagramData } from '../../src/tools/report/html/story.js'
 import { changed, type Change } from './changes.js'
+import { judgeChange } from './outcome.js'
 import { compareRuns } from './parting.js'
 import type { RunSpec } from '../../src/tools/report/picture/link.js'
 import type { Answers, Found, Ran, Request } from './requests.js'
@@ -89,7 +90,7 @@ async function draw({ subject, changes, around }: RequestOf<'run'>): Promise<Ran
   const isChanged = changes.length > 0
   const options = await optionsOf(scenario, subject)
   const { result, outcome } = isChanged
-    ? (await import('./outcome.js')).judgeChange(
+    ? judgeChange(
         before,
         await run(scenario, { ...options, ...traced, plan: planOf(scenario, before, changes) }),
       )

@@ -292,6 +292,8 @@ describe.skipIf(installed === undefined)('in a browser', () => {
           const { text, line } = insert(code)
           expect(await grade(text)).toMatch(new RegExp(`^0 of 100 points\\n[^]*at shop\\.ts:${line}\\b`))
         }
+        // The browser also reports these errors of the solution.
+        expect(errors.splice(0).filter((message) => !/field|missing/.test(message))).toEqual([])
       })
     })
   })
