@@ -212,7 +212,7 @@ describe.skipIf(installed === undefined)('a published course in a browser', () =
     await open('labs.html#/labs/raft-elections')
     expect(await grade('export class Raft { start() { for (;;); } }')).toBe('0 of 100 points')
     expect(await page.innerText('details[open]')).toContain('endless loop')
-    expect(await grade('export class Raft {\n start( }')).toMatch(/^Line 3: Unexpected token/)
+    expect(await grade('export class Raft {\n start( }')).toMatch(/^Line 3: This \( is never closed/)
     expect(await grade("export { Raft } from 'seedbed/protocols/raft'")).toContain('the lab allows seedbed,')
     await open('labs.html#/labs/raft-store')
     expect(await page.innerText('.cm-content')).toContain('seedbed/protocols/raft')
