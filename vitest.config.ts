@@ -33,6 +33,7 @@ const inBrowser = [
   'studio/test/course.test.ts',
   'studio/test/main-paths.test.ts',
   'studio/test/inspector.test.ts',
+  'studio/test/report-page.test.ts',
   'test/services/races/chromium.test.ts',
 ]
 

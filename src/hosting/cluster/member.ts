@@ -13,8 +13,7 @@ import {
 import { getPlannedSetting } from '../../engine/kernel/settings.js'
 import { isFullDiskError } from '../machine/errors.js'
 import { Program, type Running } from '../machine/program.js'
-import { isSegment } from '../machine/tcp/segment.js'
-import { isUdp } from '../machine/udp/datagram.js'
+import { isSocketMessage, type LabelOption, labelMemberMessage } from './member-messages.js'
 import { hasPackedInstances, packValueIncrementally, unpackValue } from './packed-values.js'
 import type { ClusterMember } from './cluster-member.js'
 import { isCurrentMember, ClusterRun, requireRoleOptions } from './cluster-run.js'
@@ -34,7 +33,7 @@ const AT_REQUIRED =
 type MemberStateForChecks = Readonly<Record<string, unknown>>
 
 /** The settings shared by the members of one `cluster()` call. */
-export interface SharedMemberOptions extends ClusterRole {
+export interface SharedMemberOptions extends ClusterRole, LabelOption {
   readonly view: ((instance: any) => unknown) | undefined
   /** The user's function that starts a member and returns its server object. If undefined, the program file's exports are used instead. */
   readonly start: ((member: ClusterMember, exports: any) => unknown) | undefined
@@ -114,6 +113,10 @@ export class Member extends Program implements MemberContext {
 
   get isViewed(): boolean {
     return this.#isViewed
+  }
+
+  toLabel(message: unknown): string | undefined {
+    return labelMemberMessage(message, this.#role)
   }
 
   labelOfTimer(name: string): string | undefined {
@@ -418,5 +421,3 @@ async function loadModule(module: unknown): Promise<any> {
 
 /** Replaces a start function's primitive result with `{}`. One that only sets up listeners and timers need not return an object. */
 const asObject = (instance: unknown): unknown => (Object(instance) === instance ? instance : {})
-
-const isSocketMessage = (message: unknown): boolean => isSegment(message) || isUdp(message)

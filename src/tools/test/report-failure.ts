@@ -121,23 +121,25 @@ async function saveAndDescribeFailure(
   notes: NotesByHeading,
 ): Promise<Omit<FailedTestOutcome, 'verdict'>> {
   const { job, files } = place
-  const { failure, story } = kept.shrunk ?? kept
+  const { failure } = kept.shrunk ?? kept
   const { shrunk } = kept
   const home = await findReplayModule(place)
   const isLeftOut =
     !hasLine(files.testFile, { test: files.test, failure }) && (await isTypo(failure, job.code))
   files.withdraw()
+  const isNew = !hasLine(files.testFile, { test: files.test, failure })
   const isStored = !isLeftOut && files.store(failure, shrunk?.stop?.by === 'interrupt')
   const file = files.write(failure, home)
   const command = chooseReplayCommand(failure, { file, isStored, hasModule: home !== undefined }, place)
   const result = await rerunForReport(failure, job)
+  const story = chooseStory(kept, result)
   const message = formatFailureMessage({
     ...{ failure, result, story, file, command, shrunk, shrunkMs: shrunk?.stop?.afterMs },
     notes: {
       report: result && writeHtmlReport(result, file, place),
       ...notes,
       ...(isLeftOut && { known: undefined }),
-      ...(isStored && createCommitNote(files, notes)),
+      ...(isStored && createCommitNote(files, notes, isNew)),
       ...(!(isLeftOut && isScriptOnlyFailure(failure)) && createAdoptNote(file, isLeftOut)),
       unshrunk: kept.unshrunk,
       trouble: files.troubles,
@@ -145,6 +147,10 @@ async function saveAndDescribeFailure(
   })
   return { message, frame: result && findCodeFrame(result, job.code.scenario) }
 }
+
+/** Returns undefined if the rerun explains a failure better: a campaign explains an unshrunk run of programs without source lines and labels. */
+const chooseStory = ({ shrunk, story }: SavedFailure, result: RunResult | undefined): SavedFailure['story'] =>
+  shrunk ? shrunk.story : result?.trace?.processes.assignments ? undefined : story
 
 /** Returns the scenario reference for a failure file that replays without its test: for a built-in scenario, or under an unknown test runner. */
 async function findReplayModule({ files, job: { source } }: TestContext): Promise<Reference | undefined> {
@@ -162,9 +168,13 @@ function writeHtmlReport(
   return page && files.attempt(page, () => writeWhole(page, runReport(result, { source }))) ? page : undefined
 }
 
-/** Returns the reminder to commit the regression file, unless the failure is already known or the test runs in CI. */
-const createCommitNote = ({ testFile }: TestFiles, { known }: NotesByHeading): NotesByHeading =>
-  known !== undefined || process.env.CI
+/** Returns the reminder to commit the regression file, unless it already had the failure or the test runs in CI. */
+const createCommitNote = (
+  { testFile }: TestFiles,
+  { known }: NotesByHeading,
+  isNew: boolean,
+): NotesByHeading =>
+  (known !== undefined && !isNew) || process.env.CI
     ? {}
     : { commit: `${regressionsFile(testFile)}: it has this failure, which now runs first` }
 

@@ -10,25 +10,17 @@ import { type Change, collectScalars } from './changes.js'
 import type { Explanation } from './explanation.js'
 import { type Effect, joinEffects, Priority, getChangePriority } from './effects.js'
 import { isNameless } from './envelopes.js'
+import { type DetailLevel, LIMITS } from './detail-levels.js'
 import { shortenFrames } from './frames.js'
 import { isChangeShown, isSameChange, isValueShown } from './repeated-changes.js'
-import { getMessageKind } from './step-kinds.js'
+import { getRowContent, getRowTitle } from './message-text.js'
+import { isOpaqueName } from './step-kinds.js'
 import { changesSomething } from './step-list.js'
 import type { Write } from './disk-contents.js'
 import type { Message, TraceStep } from './steps.js'
 import { describeSegment, describeStall, describeTimer, describeWake } from './trigger-text.js'
 import { describeLoss, describeRecord, findLostWrites } from './write-text.js'
 
-/** `compact` is for rows that would not fit on one line. `all` leaves out no effect of a step, and `uncut` also shortens no value. */
-export type DetailLevel = 'compact' | 'usual' | 'all' | 'uncut'
-
-/** The limits of each detail level: the length of a value, the extra length for fields that differ between rows, and the numbers of listed items. */
-const LIMITS = {
-  compact: { value: 20, extra: 8, changes: 3, effects: 4, logs: 2 },
-  usual: { value: 50, extra: 110, changes: 10, effects: 4, logs: 3 },
-  all: { value: 50, extra: 110, changes: Infinity, effects: Infinity, logs: Infinity },
-  uncut: { value: Infinity, extra: 0, changes: Infinity, effects: Infinity, logs: Infinity },
-}
 /** The maximum numbers of characters of a program's message and of a log line. */
 const MAX_MESSAGE_LENGTH = 160
 const MAX_ERROR_LENGTH = 240
@@ -36,7 +28,7 @@ const MAX_ERROR_LENGTH = 240
 const MAX_COMPARED_SCALARS = 2_000
 
 type Context = Pick<Explanation, 'trace' | 'wire' | 'run' | 'isClock' | 'isLate'> &
-  Partial<Pick<Explanation, 'past'>>
+  Partial<Pick<Explanation, 'past' | 'hasAll'>>
 
 /** Formats the steps of one table. A message's content appears once: in the receiver's row if that is shown, otherwise in the sender's. */
 export class StepFormatter {
@@ -62,7 +54,7 @@ export class StepFormatter {
       this.connections.set(link, [...new Set(own.map(({ received }) => received!.connection))])
     this.shortener = new ValueShortener(
       steps.flatMap(({ received, changes, writes, results, sent }) => [
-        ...[received, ...sent].map((message) => message?.content),
+        ...[received, ...sent].map((message) => message && getRowContent(message, this.context.hasAll)),
         ...changes.flatMap(({ from, to }) => [from, to]),
         ...[...writes, ...results].map(({ payload }) => payload),
       ]),
@@ -103,7 +95,7 @@ export class StepFormatter {
     const when = remarks.length === 0 ? '' : ` (${remarks.join(', ')})`
     const isDamaged = !message.isOfProgram && isCorrupted(event, trace)
     const text = isDamaged ? describeEvent(event, trace, wire, { show: this.show }) : undefined
-    return `${text ?? `← ${this.sender(step)} ${this.isSummarized(step) ? getMessageKind(message) : this.message(message)}`}${when}`
+    return `${text ?? `← ${this.sender(step)} ${this.isSummarized(step) ? getRowTitle(message, this.context.trace) : this.message(message)}`}${when}`
   }
 
   /** Returns whether to mark a message as overtaken. The connections of a program without visible state are independent of each other. */
@@ -115,7 +107,7 @@ export class StepFormatter {
   private isSummarized(step: TraceStep): boolean {
     const message = step.received!
     if (this.detail !== 'compact' || message.isOfProgram || this.isViolating(step)) return false
-    if (isNameless(getMessageKind(message)) || message.isAnswer || message.isOvertaken) return false
+    if (isOpaqueName(message.name) || message.isAnswer || message.isOvertaken) return false
     const hasFields = Object.keys(this.context.run.lastFields.get(step.event.node!) ?? {}).length > 0
     return !this.context.isLate(message) && (hasFields || changesSomething(step))
   }
@@ -190,11 +182,13 @@ export class StepFormatter {
     return text === '' ? [] : [`has ${text}`]
   }
 
-  message({ name, content, isOfProgram }: Message): string {
+  message(message: Message): string {
+    const { name, isOfProgram } = message
     if (isOfProgram)
       return shortenFrames(abbreviate(name, Infinity), this.limit(MAX_MESSAGE_LENGTH), MAX_MESSAGE_LENGTH)
+    const content = getRowContent(message, this.context.hasAll)
     const text = content === undefined ? '{}' : this.show(content)
-    return text === '{}' ? name : `${name} ${text}`
+    return getRowTitle(message, this.context.trace) + (text === '{}' ? '' : ` ${text}`)
   }
 
   readonly show = (value: unknown): string =>
@@ -338,11 +332,13 @@ export class StepFormatter {
 
   /** Describes messages. A broadcast is one entry. */
   private sent(step: TraceStep): Effect[] {
+    const { trace, hasAll } = this.context
     const isCompact = this.detail === 'compact' && !this.isViolating(step)
     // Compact rows show only the kind of a sent message. Replies keep their content, because the caller may show no effect of it.
-    const isNamed = ({ isOfProgram, isAnswer }: Message): boolean => isCompact && !isOfProgram && !isAnswer
+    const isNamed = (one: Message): boolean =>
+      isCompact && !one.isOfProgram && !one.isAnswer && !isNameless(getRowTitle(one, trace))
     const keyOf = (one: Message): string =>
-      `${one.name} ${isNamed(one) ? getMessageKind(one) : formatPlain(one.content, this.limit(MAX_ERROR_LENGTH))}`
+      `${getRowTitle(one, trace)} ${isNamed(one) ? '' : formatPlain(getRowContent(one, hasAll), this.limit(MAX_ERROR_LENGTH))}`
     // Between hosted programs without visible state, the receiver's row represents the send too.
     const isImplied = this.context.run.isOpaque(step.event.node) && step.received?.isOfProgram !== false
     const unseen = step.sent.filter(
@@ -354,7 +350,7 @@ export class StepFormatter {
       const isShown = same.some(({ receiver }) => this.shown.has(receiver))
       const name = first.isOfProgram
         ? abbreviate(first.name, this.limits.value + this.limits.extra)
-        : getMessageKind(first)
+        : getRowTitle(first, trace)
       const isLost = same.every(isDropped)
       return {
         text: this.sending(same, isNamed(first) || isShown ? name : this.message(first), isCompact),
