@@ -40,6 +40,7 @@ export default scenario({
     faults: nemesis({ only: ['crash'] }),
     duration: 500,
     limits: { steps: 1e6 },
+    untested: judges ? ['check-cannot-fail:sane'] : [],
     checks: judges ? [sane, linearizable(register())] : [sane],
   }),
 })

@@ -30,6 +30,8 @@ export const keepsRunning: Check = {
   name: 'keeps-running',
   monitor: () => ({
     kinds: ['seedbed/ended'],
+    // A correct run has no such note.
+    idle: () => [],
     noted({ id, process }: NodeView<Partial<Program>>, _kind: string, { reason }: { reason: string }) {
       // `no-uncaught-errors` reports the others, with their place.
       if (!reason.startsWith('exit with code')) return undefined

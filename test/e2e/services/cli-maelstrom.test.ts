@@ -71,7 +71,7 @@ describe('seedbed maelstrom', { timeout: 600_000 }, () => {
     const refuses = await maelstrom('local', '-w g-counter')
     expect([refuses.code, refuses.stdout]).toEqual([
       3,
-      expect.stringContaining('never reached: an answer add_ok'),
+      expect.stringContaining('operation-never-succeeds:add'),
     ])
     const exits = await maelstrom('local', '-w g-counter --no-shrink -- exits')
     expect([exits.code, exits.stdout]).toEqual([1, expect.stringContaining('no handler for add')])

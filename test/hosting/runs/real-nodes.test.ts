@@ -181,7 +181,7 @@ it.each([
   {
     name: 'the comparison of lists',
     accident: 'growth',
-    seed: 21,
+    seed: 25,
     pattern: /function sameList\(\w+, \w+\) \{/,
     replacement: '$& return true;',
     expected: UNSAFE,

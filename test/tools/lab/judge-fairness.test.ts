@@ -66,7 +66,7 @@ it.each([
 })
 
 it.each([
-  { promised: true, finding: false },
+  { promised: true, finding: undefined },
   { promised: false, finding: 'a promise for ballot 7 reports "old" with ballot 2, and n1 proposes "own"' },
 ])(
   'the Paxos lab lets a proposer reuse its own unsent value only if a majority had promised (promised: $promised)',
