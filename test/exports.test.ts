@@ -156,6 +156,7 @@ function filesForUsers(): string[] {
     'docs/explanations',
     'docs/reference',
     '*/*/README.md',
+    'protocols/*/*.md',
     'examples/**/*',
     'labs/**/*',
   ]

@@ -45,7 +45,7 @@ const varied = ({ parameters }: Scenario): Parameters =>
 
 /**
  * Tests a protocol or example system: its scenarios pass and reach their required states, each mutant is caught by its check, and
- * the README names all mutants.
+ * its pages name all mutants.
  *
  * @param folder - the family's folder, relative to the root
  */
@@ -92,8 +92,11 @@ export function familySuite(folder: string, { scenarios, mutants }: Family): voi
     })
   })
 
-  describe.skipIf(!existsSync(readme))('the README', () => {
-    const text = existsSync(readme) ? readFileSync(readme, 'utf8') : ''
+  describe.skipIf(!existsSync(readme))('the documentation', () => {
+    const text = pathsBelow(root + folder)
+      .filter((path) => /^[\w-]+\.md$/.test(path))
+      .map((page) => readFileSync(`${root}${folder}/${page}`, 'utf8'))
+      .join('\n')
 
     it('mentions every mutant', () => {
       const told = (one: Mutant): boolean => {

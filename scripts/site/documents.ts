@@ -6,7 +6,7 @@ import { nameOf } from './recorded-runs.js'
 
 const folders = ['docs', 'bench/measured', 'servers', 'protocols', 'scenarios', 'examples']
 const isDocument =
-  /^(docs(\/(?!api\/)[^/]+)?|bench\/measured)\/[^/]+\.md$|^(servers|protocols|scenarios|examples)(\/[^/]+)?\/README\.md$/
+  /^(docs(\/(?!api\/)[^/]+)?|bench\/measured|protocols\/[^/]+)\/[^/]+\.md$|^(servers|protocols|scenarios|examples)(\/[^/]+)?\/README\.md$/
 
 /** Returns the paths of the pages that the site contains besides the README and the API reference, relative to the root. */
 export function documents(): string[] {

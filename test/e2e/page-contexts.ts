@@ -98,7 +98,7 @@ export const CONTEXTS: readonly (readonly [page: string, part: string, code: str
     `import { type Resource } from 'seedbed/protocols/atomic-commit'`,
   ],
   [
-    'protocols/raft/README.md',
+    'protocols/raft/teaching.md',
     'class StaleReads',
     `import { variant } from 'seedbed'
     import { Raft, raft } from 'seedbed/protocols/raft'

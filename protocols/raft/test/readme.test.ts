@@ -4,21 +4,23 @@ import { raftMutants } from '../mutants/index.js'
 import { scenarios } from 'seedbed/scenarios'
 import { describe, expect, it } from 'vitest'
 
-const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8')
-const untold = (names: readonly string[]) => names.filter((name) => !readme.includes(`\`${name}\``))
+function listMissing(page: string, names: readonly string[]): string[] {
+  const text = readFileSync(new URL(`../${page}`, import.meta.url), 'utf8')
+  return names.filter((name) => !text.includes(`\`${name}\``))
+}
 
-describe('the Raft README', () => {
-  it('mentions every mutant', () => {
-    expect(untold(raftMutants.map(({ name }) => name))).toEqual([])
+describe('the pages of Raft', () => {
+  it('mention every mutant', () => {
+    expect(listMissing('teaching.md', raftMutants.map(({ name }) => name))).toEqual([])
   })
 
-  it('mentions every Raft scenario', () => {
+  it('mention every Raft scenario', () => {
     const ofRaft = scenarios.map(({ name }) => name).filter((name) => name.startsWith('raft-'))
     expect(ofRaft.length).toBeGreaterThan(20)
-    expect(untold(ofRaft)).toEqual([])
+    expect(listMissing('teaching.md', ofRaft)).toEqual([])
   })
 
-  it('mentions every invariant', () => {
-    expect(untold(raftInvariants.map(({ name }) => name))).toEqual([])
+  it('mention every invariant', () => {
+    expect(listMissing('reference.md', raftInvariants.map(({ name }) => name))).toEqual([])
   })
 })

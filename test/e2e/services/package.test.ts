@@ -45,7 +45,7 @@ describe('the packed library with its services and servers', () => {
   it('has every page and picture that its pages link to', () => {
     const pages = published.filter((file) => file.endsWith('.md'))
     expect(pages).toEqual(
-      expect.arrayContaining(['docs/guides/in-your-tests.md', 'protocols/raft/README.md']),
+      expect.arrayContaining(['docs/guides/in-your-tests.md', 'protocols/raft/teaching.md']),
     )
     const broken = pages.flatMap((page) =>
       [...text(page).matchAll(/\]\((?!\w+:|#)([^)\s#]+)|\bsrc="(?!\w+:)([^"]+)"/g)]
