@@ -42,10 +42,19 @@ class Section extends DocumentReflection {
   anchor = ''
 }
 
+/** Returns the short names in a text, such as CI, Go and S3, in the form in which the page searches for them. */
+const markShortWords = (text: string): string =>
+  (text.match(/\b([A-Z][A-Z\d]|Go|fs|pg|ws)\b/g) ?? []).map((word) => `_${word}_`).join(' ')
+
 /** Splits a page at its headings, so that the search leads to the right place. */
 function sectionsOf(page: DocumentReflection): Section[] {
-  // The short sections of the reference would otherwise precede every guide.
-  const relevanceBoost = /^docs\/(?!api)/.test(sourceOf(page)!) ? 1 : 0.4
+  // The short sections of the reference and of the contents would otherwise precede every guide.
+  const source = sourceOf(page)!
+  const relevanceBoost = source.startsWith('docs/guides/')
+    ? 1.3
+    : /^docs\/(?!api|README)/.test(source)
+      ? 1
+      : 0.4
   const slugger = new Slugger({ lowercase: true })
   const texts = page.content
     .map(({ text }) => text)
@@ -111,6 +120,16 @@ export function siteTheme(app: Application): void {
     index.searchResults = index.searchResults.flatMap((page) =>
       page.isDocument() && sourceOf(page)!.endsWith('.md') ? sectionsOf(page) : [],
     )
+    ;(index.searchResults as Section[]).forEach(({ name, content, parent }, i) => {
+      const text = content.map((part) => part.text).join('')
+      index.searchFields[i] = {
+        page: parent!.name,
+        shortTitle: markShortWords(name),
+        short: markShortWords(text),
+      }
+    })
+    // Few titles have a short name, and lunr lowers the score of a field that is longer than its average.
+    Object.assign(index.searchFieldWeights, { page: 5, shortTitle: 1000, short: 5 })
   })
   app.renderer.on(PageEvent.END, (page) => {
     const up = '../'.repeat(page.url.split('/').length - 1)

@@ -61,17 +61,26 @@ export function* exploring<State, Action>(
   model: Model<State, Action>,
   options: ExploreOptions = {},
 ): Generator<ExplorationProgress, Exploration<State, Action>, void> {
-  const explorer = new Explorer(model, options)
-  const first = yield* exploreInBatches(model, explorer, options)
+  const { first, hasMerged } = yield* exploreFirst(model, options)
   if (first.violations.length > 0 || first.endedBy === 'interrupted') return first
   if (model.refine?.()) return yield* exploreInBatches(model, new Explorer(model, options), options)
-  if (!explorer.hasMerged) return first
+  if (!hasMerged) return first
   // The model's `key` gave different states the same key, so explore again and compare full contents. The key may omit fields on purpose,
   // and with them the state space may be infinite. So this pass is bounded, and its result is used only if it finds a violation.
   const states = Math.min(options.states ?? Infinity, Math.max(MAX_STATES_KEYED_BY_CONTENT, first.states))
   const exact = { ...options, states, order: 'breadth', symmetry: false, reduction: false } as const
   const second = yield* exploreInBatches(model, new Explorer(keyByContents(model), exact), options)
   return second.violations.length > 0 ? second : first
+}
+
+/** Runs the first exploration. Its memory is free after the return, so that a second one fits the same budget. */
+function* exploreFirst<State, Action>(
+  model: Model<State, Action>,
+  options: ExploreOptions,
+): Generator<ExplorationProgress, { first: Exploration<State, Action>; hasMerged: boolean }, void> {
+  const explorer = new Explorer(model, options)
+  const first = yield* exploreInBatches(model, explorer, options)
+  return { first, hasMerged: explorer.hasMerged }
 }
 
 function* exploreInBatches<State, Action>(

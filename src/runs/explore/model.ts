@@ -52,10 +52,23 @@ export interface Model<State, Action = unknown> {
   readonly untested?: readonly string[]
   /** Returns what the exploration so far has not tested. Default: the fields that the properties read, but no state has. @internal */
   listGaps?(): readonly Gap[]
+  /** Present if the states consist of parts that the model stores itself. @internal */
+  readonly tables?: ModelTables<State>
   /** Describes an action on one line. */
   describeAction(action: Action): string
   /** Describes a state on a few short lines. */
   describeState(state: State): readonly string[]
+}
+
+/** The tables in which a model stores the parts of its states. @internal */
+export interface ModelTables<State> {
+  /** The model's functions for which `countState` and `restore` hold. A copy of the model may have others. */
+  readonly key: unknown
+  readonly successors: unknown
+  countBytes(): number
+  /** Returns the bytes of a state without its parts. */
+  countState(state: State): number
+  restore(key: StateKey): State
 }
 
 /** One step of a path: the action, and the state after it. @public */
@@ -73,11 +86,11 @@ export interface Counterexample<State = unknown, Action = unknown> {
 }
 
 /**
- * The reason why an exploration ended: no state was left (`exhausted`), it reached a limit of depth or states, the model's own `within`
+ * The reason why an exploration ended: no state was left (`exhausted`), it reached a limit of depth, states or memory, the model's own `within`
  * limited it, it found a violation, or the signal interrupted it.
  * @public
  */
-export type EndedBy = 'exhausted' | 'depth' | 'states' | 'within' | 'violation' | 'interrupted'
+export type EndedBy = 'exhausted' | 'depth' | 'states' | 'memory' | 'within' | 'violation' | 'interrupted'
 
 /** The order and the limits of an exploration. @public */
 export interface ExploreOptions {
@@ -93,6 +106,8 @@ export interface ExploreOptions {
   readonly depth?: number
   /** The largest number of distinct states. Default: no limit. */
   readonly states?: number
+  /** The memory for stored states, in MB. It is counted from their sizes, so the result is the same on every machine. Default: 256. */
+  readonly memory?: number
   /** Whether to use symmetry reduction: states with the same `model.canonical` form are explored only once. Default: false. */
   readonly symmetry?: boolean
   /**
@@ -143,6 +158,6 @@ export interface Exploration<State = unknown, Action = unknown> {
   readonly unreached: readonly string[]
   /** The gaps of a complete exploration without a violation, such as a timer without a budget or an unreached state. */
   readonly gaps: readonly Gap[]
-  /** The memory for each state, in bytes: its key, its parent, and reserved space. The size of strings is estimated. */
+  /** The memory for each state, in bytes: its key, its parent, and its share of the hash table. */
   readonly bytesPerState: number
 }

@@ -12,6 +12,7 @@ import { formatOutcome, formatRequest } from '../operations.js'
 import { abbreviate } from '../values.js'
 import { continuesCause } from './dependencies.js'
 import type { Line } from './figure.js'
+import { losesEntries } from './log-changes.js'
 import { formatFields, formatLabel, labelProgramMessage } from './message-label.js'
 import { type FaultPayload, isFirstStart, type Scene } from './scene.js'
 
@@ -22,6 +23,13 @@ const MAX_SHORT_LENGTH = 28
 const MAX_KEY_CHANGE_LENGTH = 48
 /** The notes of policies that their messages show anyway. */
 const ROUTINE_NOTE = / (?:admits a call|gets a success|(?:gives|frees) a place)$/
+
+/** Returns whether a field holds a deadline or a timeout with a random part. */
+const isRandomTime = (path: string, value: unknown): boolean =>
+  typeof value === 'number' && !Number.isInteger(value) && /deadline|time|expir|At$/i.test(path)
+
+/** Cuts a text such as `crashed, and lost 2 writes: …` before its colon, if it is too long for a line. */
+const dropLongDetails = (text: string): string => (text.length > MAX_LINE_LENGTH ? text.split(': ')[0] : text)
 
 /** The arrows at a step. */
 export interface Surroundings {
@@ -38,9 +46,12 @@ export class BoxWriter {
   private readonly withRoles: ReadonlySet<string | undefined>
   /** The steps at the times that the violation names. */
   private readonly named: readonly TraceStep[]
+  /** The steps of the table, and the violating ones. */
+  private readonly listed: ReadonlySet<TraceStep>
 
   constructor(private readonly scene: Scene) {
     const { explanation } = scene
+    this.listed = new Set([...(explanation?.shown ?? []), ...scene.violating])
     this.named = explanation ? findStepsAtNamedTimes(explanation.shown, explanation.violation) : []
     this.withRoles = new Set([...scene.statuses.keys()].map(({ event }) => event.node))
     for (const step of scene.run.all) {
@@ -53,14 +64,15 @@ export class BoxWriter {
   describe(step: TraceStep, around: Surroundings): Line[] {
     const { event, ends } = step
     if (event.kind === 'fault') return this.describeFault(step)
-    if (isFirstStart(step) && !this.scene.violating.has(step)) return []
+    const isListed = this.listed.has(step)
+    if (isFirstStart(step) && !isListed) return []
     const status = this.scene.statuses.get(step)
     const isOperation = event.kind === 'invoke' || ends !== undefined
     const strong = isOperation
       ? this.describeOperation(step, around)
       : [status?.isMinor ? undefined : status?.role, status?.decision]
     const detail = isOperation && !this.scene.run.devices.has(event.node) ? '' : this.describeChange(step)
-    const hasContent = around.hasDeparture || detail !== '' || strong.some(Boolean)
+    const hasContent = around.hasDeparture || detail !== '' || strong.some(Boolean) || isListed
     return [
       this.describeTrigger(step, around, hasContent),
       { text: detail },
@@ -101,7 +113,7 @@ export class BoxWriter {
   private describeTrigger(step: TraceStep, { hasArrival }: Surroundings, hasContent: boolean): Line {
     const { event, received } = step
     const { texts, violating } = this.scene
-    if (LIFECYCLE_KINDS.has(event.kind)) return { text: texts.trigger(step), isBold: true }
+    if (LIFECYCLE_KINDS.has(event.kind)) return { text: dropLongDetails(texts.trigger(step)), isBold: true }
     if (event.kind === 'invoke' || hasArrival || (!hasContent && !violating.has(step))) return { text: '' }
     // A step must not seem to happen by itself.
     if (received) {
@@ -122,11 +134,18 @@ export class BoxWriter {
       (event) => run.policyNotes.textOf(event)?.split(' · ')[0] || [],
     )
     if (events.length > 0) return events.findLast((text) => transition || !ROUTINE_NOTE.test(text)) ?? ''
+    const logText = this.describeLog(step)
     if (this.withViews.has(step.event.node))
-      return this.isExplaining(step) && !statuses.get(step)?.decision ? this.describeView(step) : ''
+      return this.isExplaining(step) && !statuses.get(step)?.decision ? this.describeView(step) : logText
     const note = hasRoles ? undefined : step.results.findLast(({ kind }) => kind === 'note')
     const { kind, data } = Object(note?.payload) as { readonly kind: string; readonly data?: unknown }
-    return this.describeFields(step) || (note ? formatLabel(kind, data, trace.nodeIds()) : '')
+    return this.describeFields(step) || logText || (note ? formatLabel(kind, data, trace.nodeIds()) : '')
+  }
+
+  /** Of a failure, the usual progress of a log is clear from the messages. */
+  private describeLog(step: TraceStep): string {
+    const text = this.scene.logChanges.get(step) ?? ''
+    return this.scene.explanation && step.received && !losesEntries(text) ? '' : text
   }
 
   /** Returns whether the change of a step helps to explain the violation: the violation names it, it loses data, or the plan names its message. */
@@ -158,7 +177,9 @@ export class BoxWriter {
     const { run, texts, statuses, hasRoles, explanation } = this.scene
     const [role, term] = statuses.get(step)?.role?.split(', ') ?? []
     const changes = step.changes.filter(
-      ({ path, to }) => role === undefined || (to !== role && `${path} ${String(to)}` !== term),
+      ({ path, to }) =>
+        (role === undefined || (to !== role && `${path} ${String(to)}` !== term)) &&
+        (!isRandomTime(path, to) || this.scene.violating.has(step)),
     )
     const effects = texts
       .listEffects({ ...step, changes, sent: [], results: [] })

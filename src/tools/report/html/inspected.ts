@@ -4,6 +4,7 @@ import type { HandlerCall, ProcessFields, FieldWrite, ProcessLog } from '../../.
 import type { Explanation } from '../causes/explanation.js'
 import type { Write } from '../causes/disk-contents.js'
 import type { Message, TraceStep } from '../causes/steps.js'
+import { formatFields, labelMessage } from '../figure/message-label.js'
 import { isSocketMessage, getMessageContent, getMessageName } from '../messages.js'
 import { formatLogPayload } from '../text/log-text.js'
 import { describeEvent } from '../text/trace-lines.js'
@@ -181,6 +182,7 @@ class InspectorDataBuilder {
       text: `sends ${abbreviate(getMessageTitle(message), PREVIEW_LENGTH)} to ${to}${lost}`,
       value: this.valueOf(content, step),
       receiver: this.indexes.get(receiver),
+      lostTo: lost === '' ? undefined : to,
     }
   }
 
@@ -198,19 +200,23 @@ class InspectorDataBuilder {
     const changes = diffStates(before, after)
     const { trace, wire } = this.context
     const title = received
-      ? `receives ${abbreviate(getMessageTitle(received), 60)} from ${event.peer}`
+      ? `receives ${labelMessage(received, trace)} from ${event.peer}`
       : (describeEvent(event, trace, wire) ?? (kind === 'wake' ? 'ends a wait' : kind))
     return {
       id,
       at,
       node,
-      title,
+      // The inspector shows the whole request below its title.
+      title: /^asks: [[{]/.test(title)
+        ? `asks: ${formatFields(event.payload, trace.nodeIds(), 40) || 'a request'}`
+        : title,
       effects: this.effects.get(step)!,
       changes: indexed(changes),
       value: received?.isOfProgram
         ? this.indexOf(received.name, step)
         : this.valueOf(kind === 'invoke' ? event.payload : received?.content, step),
       cause: kind === 'invoke' ? undefined : this.indexes.get(received ? received.sender : cause),
+      peer: received && event.peer,
       sentAt: received?.sentAt,
       line: this.context.lineOf?.(step),
       earlier: earlier.length === 0 ? undefined : indexed(earlier),
