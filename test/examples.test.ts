@@ -74,7 +74,7 @@ describe('the programs in examples/', () => {
     expect(failed.violations[0].check).toBe('reserved-leads-to-confirmed-or-released')
   })
 
-  it('produce the stale-read failure shown on Raft's page for teachers', async () => {
+  it('produce the stale-read failure shown in teaching.md of Raft', async () => {
     const page = 'protocols/raft/teaching.md'
     const seed = Number(/^ {2}seed {6}(\d+)$/m.exec(text(page))![1])
     const { message, plan, story } = await toldOf(staleReads, seed)
@@ -84,7 +84,7 @@ describe('the programs in examples/', () => {
     for (const part of quoted.split(/…|\n/)) expect(spaced(story.join(' '))).toContain(spaced(part))
   })
 
-  it('contain the StaleReads class exactly as Raft's page for teachers quotes it', () => {
+  it('contain the StaleReads class exactly as teaching.md of Raft quotes it', () => {
     expect(text('examples/stale-reads.ts')).toContain(
       /class StaleReads [^]*?\n}\n/.exec(text('protocols/raft/teaching.md'))![0],
     )

@@ -14,19 +14,19 @@ export const CONTEXTS: readonly (readonly [page: string, part: string, code: str
     import { memberClient } from 'seedbed/node'`,
   ],
   [
-    'docs/guides/clusters.md',
+    'docs/guides/cluster-changes.md',
     'startParticipant',
     `import { cluster } from 'seedbed/node'
     declare const startParticipant: () => object, startCoordinator: () => object`,
   ],
   [
-    'docs/guides/clusters.md',
+    'docs/guides/cluster-changes.md',
     "deployment('members')",
     `import { nemesis } from 'seedbed'
     import { cluster } from 'seedbed/node'`,
   ],
   [
-    'docs/guides/clusters.md',
+    'docs/guides/cluster-changes.md',
     "scaling('members'",
     `import { nemesis } from 'seedbed'
     import { cluster } from 'seedbed/node'`,
@@ -63,12 +63,6 @@ export const CONTEXTS: readonly (readonly [page: string, part: string, code: str
     'furtherFaults: 1',
     `import { raftKv } from 'seedbed/scenarios'
     import { simTest } from 'seedbed/vitest'`,
-  ],
-  [
-    'docs/guides/sync-engines.md',
-    "name: 'busy'",
-    `import { scenario } from 'seedbed'
-    import { programs, syncDevices } from 'seedbed/node'`,
   ],
   ['docs/guides/write-a-check.md', 'four-seats', `import { ensure } from 'seedbed'`],
   [
@@ -139,6 +133,7 @@ const ANY_SCENARIO = `import type { Scenario } from 'seedbed'\nexport default {}
 /** The reader's own files that blocks import, in the folder of their page. */
 export const MODULES: Readonly<Record<string, string>> = {
   'README.md/raft.ts': readExample('raft.ts'),
+  'docs/guides/cluster-changes.md/raft.ts': 'export declare const Raft: any',
   'docs/guides/clusters.md/raft.ts': 'export declare const Raft: any',
   'docs/guides/fast-check.md/register.ts': readExample('register.ts'),
   'docs/guides/in-your-tests.md/register.ts': readExample('register.ts'),

@@ -101,9 +101,9 @@ it.each([
   expect(await outcomeOf(of, 1)).toBe(outcome)
 })
 
-it('clusters.md: sameState reports an apply that reads the clock, and accepts the time of the entry', async () => {
+it('cluster-changes.md: sameState reports an apply that reads the clock, and accepts the time of the entry', async () => {
   const load = async (edits: Record<string, string>) =>
-    (await exampleOf('docs/guides/clusters.md', 'sameState(', { edits })).sessions
+    (await exampleOf('docs/guides/cluster-changes.md', 'sameState(', { edits })).sessions
   expect(await outcomeOf(await load({}), 1)).toBe('same-state')
   expect(await outcomeOf(await load({ 'Date.now() + ': 'entry.time + ' }), 5)).toBe('pass')
 })

@@ -11,7 +11,12 @@ function listMissing(page: string, names: readonly string[]): string[] {
 
 describe('the pages of Raft', () => {
   it('mention every mutant', () => {
-    expect(listMissing('teaching.md', raftMutants.map(({ name }) => name))).toEqual([])
+    expect(
+      listMissing(
+        'teaching.md',
+        raftMutants.map(({ name }) => name),
+      ),
+    ).toEqual([])
   })
 
   it('mention every Raft scenario', () => {
@@ -21,6 +26,11 @@ describe('the pages of Raft', () => {
   })
 
   it('mention every invariant', () => {
-    expect(listMissing('reference.md', raftInvariants.map(({ name }) => name))).toEqual([])
+    expect(
+      listMissing(
+        'reference.md',
+        raftInvariants.map(({ name }) => name),
+      ),
+    ).toEqual([])
   })
 })
