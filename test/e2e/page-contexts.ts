@@ -73,6 +73,12 @@ export const CONTEXTS: readonly (readonly [page: string, part: string, code: str
   ],
   ['docs/reference/clusters.md', "cluster('./raft.ts'", `import { cluster } from 'seedbed/node'`],
   [
+    'docs/reference/clusters.md',
+    'toLabel',
+    `import { cluster } from 'seedbed/node'
+    declare const start: () => object`,
+  ],
+  [
     'docs/reference/command.md',
     'ForgetfulPayment',
     `import { services } from 'seedbed'
