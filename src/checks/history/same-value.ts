@@ -1,5 +1,5 @@
 import { isObjectPrototype, isUint8Array } from '../../engine/input/any-realm.js'
-import { areSameBytes, type BinaryData, bytesToKey, viewAsBytes } from '../../engine/input/bytes.js'
+import { areSameBytes, type BinaryData, toBinaryString, viewAsBytes } from '../../engine/input/bytes.js'
 import { getTypeName, getValueKind, readContents } from '../../engine/input/value-kind.js'
 
 /**
@@ -236,9 +236,9 @@ function computeObjectKey(value: object, rules: KeyRules): string {
 
 /** Typed arrays of different classes are equal if they have the same numbers. */
 function computeBinaryKey(value: object, kind: 'bytes' | 'buffer'): string {
-  if (kind === 'buffer') return `A${computeKey(bytesToKey(viewAsBytes(value as BinaryData)), STRICT)}`
+  if (kind === 'buffer') return `A${computeKey(toBinaryString(viewAsBytes(value as BinaryData)), STRICT)}`
   const items = value as Uint8Array
-  if (isUint8Array(value)) return `B${items.length}:${bytesToKey(items)}`
+  if (isUint8Array(value)) return `B${items.length}:${toBinaryString(items)}`
   const hasOnlyBytes = items.every((item) => typeof item === 'number' && item === (item & 0xff))
   return hasOnlyBytes ? computeBinaryKey(new Uint8Array(items), kind) : `N${typeof items[0]}${items.join()};`
 }

@@ -21,7 +21,7 @@ export function areSameBytes(one: Uint8Array, other: Uint8Array): boolean {
 const BYTES_PER_CALL = 8192
 
 /** Returns a string with one character for each byte. */
-export function bytesToKey(bytes: Uint8Array): string {
+export function toBinaryString(bytes: Uint8Array): string {
   let key = ''
   for (let i = 0; i < bytes.length; i += BYTES_PER_CALL)
     key += Reflect.apply(String.fromCharCode, null, bytes.subarray(i, i + BYTES_PER_CALL)) as string

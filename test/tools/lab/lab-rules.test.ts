@@ -27,7 +27,7 @@ const sentencesOf = (markdown: string): string[] =>
     .filter((sentence) => sentence !== '' && !/^\w+( \w+)?:$/.test(sentence))
 
 /** Returns a property or a part with one seed for each test. One run need not reach a rare state. */
-function withOneSeed<P extends Part>({ reaches: _, ...part }: P): P {
+function withOneSeed<P extends Part>({ reaches: _, requires: __, ...part }: P): P {
   const { test } = part
   return { ...part, seeds: 1, test: typeof test === 'function' ? test : test.map(withOneSeed) } as P
 }

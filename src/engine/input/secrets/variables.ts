@@ -69,9 +69,19 @@ export const listDeclaredVariables = (): Variable[] => [
 
 export const getVariablesVersion = (): number => state.version
 
+function copyEnvironment(): Readonly<Record<string, unknown>> {
+  try {
+    return { ...host?.env }
+  } catch (error) {
+    // Without the permission of Deno, no code can read a secret.
+    if ((error as Error).name === 'NotCapable') return {}
+    throw error
+  }
+}
+
 /** Reads the environment again, because a test or dotenv may have changed it. A former value stays concealed. */
 export function readEnvironment(): void {
-  const env = host?.env ?? {}
+  const env = copyEnvironment()
   for (const [name, variable] of state.environment) {
     if (env[name] === variable.value) continue
     state.environment.delete(name)

@@ -1,6 +1,6 @@
 /** Turns the requests of plans into text. Thousands of candidates share the same requests, which may be large, so each is read once. */
 import { isUint8Array } from '../../../engine/input/any-realm.js'
-import { bytesToKey } from '../../../engine/input/bytes.js'
+import { toBinaryString } from '../../../engine/input/bytes.js'
 import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import type { Plan } from '../../run/plan.js'
 import { hashToKey } from './hash-to-key.js'
@@ -18,7 +18,7 @@ function describe(input: object): { readonly text: string; readonly key: string 
 /** Returns a copy with a hash in place of each byte array. A replacer of `JSON.stringify` would come after the slow `toJSON` of a Buffer. */
 function hashBytes(value: unknown): unknown {
   if (!isObjectOrArray(value)) return value
-  if (isUint8Array(value)) return hashToKey(bytesToKey(value)).replaceAll(/\W/g, '_')
+  if (isUint8Array(value)) return hashToKey(toBinaryString(value)).replaceAll(/\W/g, '_')
   if (Array.isArray(value)) return value.map(hashBytes)
   return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, hashBytes(part)]))
 }

@@ -2,6 +2,7 @@
 import { asText, describeBytes } from '../../../engine/trace/message-format.js'
 import { isTypeName, pickMessageNameField } from '../values.js'
 import { isRecord } from './changes.js'
+import { toBinaryString, viewAsBytes } from '../../../engine/input/bytes.js'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -125,8 +126,8 @@ export function decodeContent(value: unknown): unknown {
   const data = isRecord(value) && Object.keys(value).join() === 'bytes' ? value.bytes : value
   if (typeof data === 'string') return parseJson(data) ?? value
   if (!ArrayBuffer.isView(data) || data.byteLength > MAX_PARSED_LENGTH) return value
-  const bytes = new Uint8Array(data.buffer, data.byteOffset, data.byteLength)
-  const text = Array.from(bytes, (byte) => String.fromCharCode(byte)).join('')
+  const bytes = viewAsBytes(data)
+  const text = toBinaryString(bytes)
   for (let start = 0; start <= MAX_HEADER_LENGTH; start++) {
     const parsed = /[{[]/.test(text.charAt(start)) ? parseJson(asText(text.slice(start))) : undefined
     // A header of one byte is too short for a length, so it is the kind.
