@@ -82,6 +82,32 @@ const lateFunctions = {
   },
 }
 
+/**
+ * Loads the code that plays stories before the first run that has one. Every `Simulation` is created by `simulate`.
+ *
+ * @type {import('esbuild').Plugin}
+ */
+const lateStories = {
+  name: 'late-stories',
+  setup(bundler) {
+    bundler.onResolve({ filter: /\/(simulate|story-run)\.js$/ }, () => ({
+      path: 'run',
+      namespace: 'stories',
+    }))
+    bundler.onLoad({ filter: /./, namespace: 'stories' }, () => ({
+      contents: `import { simulate as simulateLoaded } from './simulate.ts'
+        export * from './simulate.ts'
+        export let StoryRun
+        const load = async () => ({ StoryRun } = await import('./story/story-run.ts'))
+        export const simulate = (subject, ...others) =>
+          subject.parts.story && !StoryRun
+            ? load().then(() => simulateLoaded(subject, ...others))
+            : simulateLoaded(subject, ...others)`,
+      resolveDir: `${root}src/runs/run`,
+    }))
+  },
+}
+
 /** The folders of `seedbed/check` that most protocols do not use. */
 const RARE_CHECKERS = ['domain', 'transactions', 'weaker', 'members']
 
@@ -127,7 +153,8 @@ const usedCheckers = {
 }
 
 /**
- * Leaves out what needs Node: the orchestrator of clusters, the inspector, and the guard's table of asynchronous resources.
+ * Leaves out what needs Node: the orchestrator of clusters, the inspector, the guard's table of asynchronous resources, and the
+ * filter for secrets, which come only from the environment, hosted programs and recordings.
  *
  * @type {import('esbuild').Plugin}
  */
@@ -144,6 +171,15 @@ const withoutNode = {
     bundler.onLoad({ filter: /runs[\\/]run[\\/]private-fields\.ts$/ }, () => ({
       contents: 'export const createPrivateFieldReader = () => () => [], readClosureVariables = () => ({})',
     }))
+    bundler.onResolve({ filter: /\/secrets\/conceal\.js$/ }, () => ({
+      path: 'conceal',
+      namespace: 'no-secrets',
+    }))
+    bundler.onLoad({ filter: /./, namespace: 'no-secrets' }, () => ({
+      contents: ['Message', 'Recorded', 'Secrets', 'Part', 'Data', 'Json']
+        .map((name) => `export const conceal${name} = (value) => value`)
+        .join('\n'),
+    }))
     bundler.onLoad({ filter: /guard[\\/]real-work\.ts$/ }, () => ({
       contents: 'export const classifyAsyncResource = () => undefined',
     }))
@@ -159,6 +195,10 @@ const shared = {
   tsconfig: `${root}studio/tsconfig.json`,
   define: { PICTURE_SCRIPT: '""', EDITOR: 'true' },
   loader: { '.css': 'text' },
+  // The package has a polyfill for ES3, whose error messages need a library for formatting.
+  alias: {
+    '@stdlib/utils-define-property': `${root}node_modules/@stdlib/utils-define-property/lib/builtin.js`,
+  },
   plugins: [mnemonistPlugin, modules, withoutNode],
   logLevel: 'error',
 }
@@ -215,7 +255,7 @@ export async function writeStudioFolder(folder) {
     charset: 'utf8',
     // The licences of libraries are in files beside their code.
     legalComments: 'linked',
-    plugins: [...(shared.plugins ?? []), lateFunctions],
+    plugins: [...(shared.plugins ?? []), lateFunctions, lateStories],
     chunkNames: 'parts/[name]-[hash]',
   }
   const page = `${root}studio/page/main.ts`

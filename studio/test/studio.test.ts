@@ -11,6 +11,7 @@ import { run, type Mutant } from 'seedbed'
 import { runReport } from 'seedbed/report'
 import { failureOf } from 'seedbed/search'
 import { mutantNamed, scenarioNamed } from '../../scenarios/by-name.js'
+import { shoot } from '../engine/live/shoot.js'
 import type { Request } from '../engine/requests.js'
 import { root } from '../../scripts/entries.mjs'
 import { linkFolder } from '../../test/host.js'
@@ -159,6 +160,20 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
     const site = await serve(folder)
     const { page, problems } = await open(context, site.address + EXPLORE)
     expect(site.sent()).toBeLessThan(325_000)
+
+    // A lesson is a story, whose code is loaded late.
+    const play = { source: { lesson: 'messages-and-crashes' } }
+    const film = await page.evaluate(
+      async (request) => {
+        const worker = new Worker('worker.js', { type: 'module' })
+        worker.postMessage(request)
+        const { data } = await new Promise<MessageEvent<unknown>>((resolve) => (worker.onmessage = resolve))
+        worker.terminate()
+        return data
+      },
+      { kind: 'film', play },
+    )
+    expect(film).toMatchObject({ done: { captions: (await shoot(play)).captions } })
 
     await page.click('#edit')
     await page.locator('.cm-content').waitFor()

@@ -1,6 +1,6 @@
 import type { ViewLogEntry } from '../../../engine/trace/view.js'
 import type { LogTuple } from '../html/states.js'
-import { renderViewSection } from '../views/draw.js'
+import { renderViewSection } from '../views/section.js'
 import { renderLogsView } from '../views/logs.js'
 
 /** The number of entries that fit into a row. */

@@ -11,30 +11,13 @@ import { escapeHtml } from '../html/escape.js'
 import { renderHistoryView } from './history.js'
 import { renderEntryBox, isLog, renderLogsView } from './logs.js'
 import { findPartitionGroups, selectDurableValues, type Scene, type Server } from './scene.js'
-
-export const VIEWS = ['state', 'logs', 'quorums', 'states', 'clocks', 'groups', 'history'] as const
-export type ViewName = (typeof VIEWS)[number]
-
-interface RenderedView {
-  readonly hint: string
-  readonly body: string
-}
+import { type RenderedView, renderViewSection, type ViewName } from './section.js'
 
 /** For each specialised view, a predicate for the values that it draws. The general `state` view omits those. */
 const VALUE_FILTERS_BY_VIEW: Partial<Record<ViewName, (value: ViewValue) => boolean>> = {
   logs: isLog,
   states: isEnumState,
   clocks: isLease,
-}
-
-const TITLES: Record<ViewName, string> = {
-  state: 'State',
-  logs: 'Logs',
-  quorums: 'Who has answered',
-  states: 'States',
-  clocks: 'Clocks',
-  groups: 'Partition',
-  history: 'History',
 }
 
 const MAX_ENTRIES = 4
@@ -68,10 +51,6 @@ export function drawViews(scene: Scene, names: readonly ViewName[]): string {
     .map((name) => renderViewSection(name, drawers[name]()))
     .join('')
 }
-
-/** Wraps a view in a titled section. The `state` view gets no title, because its table has headings. */
-export const renderViewSection = (name: ViewName, { hint, body }: RenderedView): string =>
-  `<section class="view view-${name}" aria-label="${TITLES[name]}" tabindex="0">${name === 'state' ? '' : `<header><b>${TITLES[name]}</b> ${hint}</header>`}${body}</section>`
 
 function renderStateView(servers: readonly Server[], names: readonly ViewName[]): RenderedView {
   const isElsewhere = (name: string): boolean =>
