@@ -1,6 +1,8 @@
 /** The part of `HostingPlugIn` that reports use. It is attached to the traces of runs with hosted programs. */
 import type { Trace, TraceEvent } from '../../engine/trace/index.js'
 import type { RunResult } from '../../runs/run/index.js'
+import type { NamedContent } from './causes/envelopes.js'
+import type { MessageFields } from './causes/message-fields.js'
 
 export interface TraceReader {
   wireOf(trace: Trace): DecodedTraffic
@@ -11,6 +13,8 @@ export interface TraceReader {
 export interface DecodedTraffic {
   /** Returns the messages that arrive or are lost in an event, if it belongs to a connection. */
   textOf(event: TraceEvent): string | undefined
+  /** Returns the data behind a text of `textOf` or `sentPartsOf`; undefined if none of its messages has a decoded value. */
+  chunkOf(text: string): DecodedChunk | undefined
   /** Describes the data of an event in which a program receives only the first part of a write. */
   splitIn(event: TraceEvent): string | undefined
   /** Returns the cause of an event. For a response, it is the arrival of its request. */
@@ -27,6 +31,18 @@ export interface DecodedTraffic {
   sendingsOf(event: TraceEvent): readonly (number | undefined)[]
   /** Returns whether an event sends a segment again. */
   isRetransmission(eventId: number | undefined): boolean
+}
+
+/** The messages that a program sends or receives together. */
+export interface DecodedChunk {
+  /** The text of the first message. */
+  readonly text: string
+  /** The value in the first message, and the text before it, such as `POST /raft `. */
+  readonly body: (NamedContent & { readonly head: string }) | undefined
+  /** The number of further messages. */
+  readonly others: number
+  /** The fields of the values in all messages of programs. */
+  readonly fields: MessageFields
 }
 
 /** Data in a segment or a datagram. */
@@ -57,6 +73,7 @@ export interface RaceStep {
 
 const NO_TRAFFIC: DecodedTraffic = {
   textOf: () => undefined,
+  chunkOf: () => undefined,
   splitIn: () => undefined,
   sentPartsOf: ({ payload }) => ('data' in (payload as object) ? [{}] : []),
   sendingsOf: () => [],

@@ -7,6 +7,7 @@ import { findSourceLines } from '../../../src/tools/report/causes/source-lines.j
 import { splitIntoSteps } from '../../../src/tools/report/causes/explanation.js'
 import { decodeContent } from '../../../src/tools/report/causes/envelopes.js'
 import { shortenFrames } from '../../../src/tools/report/causes/frames.js'
+import { buildFigure } from '../../../src/tools/report/figure/build-figure.js'
 import { ValueShortener } from '../../../src/tools/report/text/shorten.js'
 import { rowTexts } from '../../tools/report/table-text.js'
 
@@ -23,6 +24,7 @@ const { parse, stringify } = JSON
 
 describe('numbered messages', long, () => {
   const NEXT = { 17: 18, 18: 5, 5: 6 }
+  const LABELS = ['type 17(term 1)', 'type 18(term 1)', 'type 5(term 2)', 'type 6(term 2, reject)']
   const create = (type, from, to) => ({
     ...{ type, to, from, cluster: 'prod', term: type < 10 ? 2 : 1, logTerm: 0, entries: [] },
     ...{ snapshot: { metadata: { autoLeave: false } }, reject: type === 6 },
@@ -65,12 +67,7 @@ describe('numbered messages', long, () => {
     ],
   ])('in %s show their kind and the fields that differ', async (_, connect) => {
     const result = await exchange(connect)
-    expect(listArrows(result)).toEqual([
-      'type 17(term 1)',
-      'type 18(term 1)',
-      'type 5(term 2)',
-      'type 6(term 2, reject)',
-    ])
+    expect(listArrows(result)).toEqual(LABELS)
     expect(tableOf(result)).toContain('← n2 type 6 {cluster: prod, term: 2, reject: true}')
   })
 
@@ -93,6 +90,9 @@ describe('numbered messages', long, () => {
         fetch(`http://${to}/`, { method: 'POST', body: stringify({ type: 0, message }) })
     })
     expect(tableOf(result)).toContain('← n2 POST / type 6 {term: 2, reject: true, cluster: prod}')
+    expect(listArrows(result).filter((label) => label.startsWith('POST'))).toEqual(
+      LABELS.map((label) => `POST / ${label}`),
+    )
   })
 
   it('in datagrams show their kind', async () => {
@@ -101,7 +101,15 @@ describe('numbered messages', long, () => {
       socket.on('message', (data) => handle(parse(data).message)).bind(80)
       return (to, message) => socket.send(stringify({ type: 0, message }), 80, to)
     })
-    expect(listArrows(result).map((label) => label.split(' {')[0])).toEqual(
+    expect(listArrows(result)).toEqual(LABELS)
+  })
+
+  it('in tuples that all begin with the same word show their kind', async () => {
+    const codec = withCodec(
+      (message) => ['msg', message],
+      ([, message]) => message,
+    )
+    expect(listArrows(await exchange(codec)).map((label) => label.split('(')[0])).toEqual(
       [17, 18, 5, 6].map((type) => `type ${type}`),
     )
   })
@@ -121,6 +129,93 @@ describe('numbered messages', long, () => {
 
   it('need a function as toLabel', () => {
     expect(() => cluster(() => ({}), { toLabel: 'type' })).toThrow('cluster.toLabel')
+  })
+})
+
+describe('the figure of JSON over TCP', long, () => {
+  /** n2 writes each list of messages at once, 100 ms after the one before. */
+  const write = (writes, options) => {
+    const start = async ({ id, loadModule }) => {
+      const net = await loadModule(() => import('node:net'))
+      const state = { lines: 0 }
+      const count = (data) => {
+        state.lines += String(data).split('\n').length - 1
+        state.isDone = state.lines === writes.flat().length
+      }
+      net.createServer((socket) => socket.on('data', count)).listen(80)
+      const connect = () => {
+        const socket = net.connect(80, 'n1')
+        for (const [i, messages] of writes.entries())
+          setTimeout(() => socket.write(messages.map((one) => `${stringify(one)}\n`).join('')), 100 * (i + 1))
+      }
+      if (id === 'n2') setTimeout(connect, 50)
+      return state
+    }
+    return trace({ servers: cluster(start, { count: 2 }), duration: 3000, checks: [notDone], ...options })
+  }
+  const listLabels = (result) => buildFigure(result, { to: 3000 }).arrows.map(({ text }) => text)
+  const hello = (i) => ({
+    ...{ event: 'hello', pid: i, token: `2f8e668${i}-75c2-4efd-8f08-25a2e34375b7` },
+    data: { address: '127.0.0.1', isMasterEligible: true, isMaster: i > 0 },
+  })
+
+  it.each([
+    ['ids and constant fields', [0, 1].map(hello), ['hello(isMaster: false)', 'hello(isMaster)']],
+    [
+      'a constant tuple',
+      [0, 1].map((type) => ['msg', { type, n: 5 + type }]),
+      ['type 0(n 5)', 'type 1(n 6)'],
+    ],
+    [
+      'differing tuples',
+      ['put', 'get'].map((name, i) => [name, { type: i + 1 }]),
+      ['put(type 1)', 'get(type 2)'],
+    ],
+    [
+      'a kind in t',
+      [1, 2, 1, 2].map((t, n) => ({ t, d: { n } })),
+      ['t 1(n 0)', 't 2(n 1)', 't 1(n 2)', 't 2(n 3)'],
+    ],
+    ['a time in t', [100, 200].map((t) => ({ t, n: 1 })), ['{t: 100, n: 1}', '{t: 200, n: 1}']],
+  ])('labels messages with %s', async (_, messages, labels) => {
+    expect(listLabels(await write(messages.map((one) => [one])))).toEqual(labels)
+  })
+
+  it('labels the first message of a chunk, and counts the others', async () => {
+    const result = await write([[1, 2, 3].map((n) => ({ type: 'add', n, text: 'a; b' }))])
+    expect(listLabels(result)).toEqual(['add(n 1, a; b) +2 more'])
+  })
+
+  it.each([
+    [
+      'delayed',
+      at(140)
+        .fault('latency', { from: ['n2'], to: ['n1'], extra: constant(2000) })
+        .lasting(100),
+      false,
+    ],
+    ['lost', at(140).partition(['n1'], ['n2']).lasting(100), true],
+  ])('shows when a %s message was written, and that TCP has resent it', async (_, fault, isLost) => {
+    const { arrows, caption } = buildFigure(await write([[{ type: 'add' }]], { faults: [fault] }), {})
+    const [first, second, ...others] = arrows.toSorted((a, b) => a.start.event.id - b.start.event.id)
+    const sentAt = Math.round(first.start.event.at)
+    expect([sentAt < 160, first.text, first.isLost, others]).toEqual([true, 'add', isLost, []])
+    expect(second.text).toBe(`add, sent at ${sentAt} ms, resent by TCP`)
+    expect(caption).not.toContain('Shows')
+  })
+
+  it('has a stub for each write that waits behind a delayed one', async () => {
+    const faults = [
+      at(140)
+        .fault('latency', { from: ['n2'], to: ['n1'], extra: constant(2000) })
+        .lasting(20),
+    ]
+    const result = await write([[{ type: 'add' }], [{ type: 'remove' }]], { faults })
+    expect(
+      listLabels(result)
+        .map((text) => text.split(',')[0])
+        .sort(),
+    ).toEqual(['add', 'add +1 more', 'remove'])
   })
 })
 

@@ -10,23 +10,14 @@ import { isHttpRequestStart } from '../../../engine/trace/http-format.js'
 import type { SocketWrites } from '../../../engine/trace/socket-writes.js'
 import { readHttpOrWebSocket } from './websocket-format.js'
 import { isCorrupted, isDatagram, findSendEvent, findSentPayload } from '../../../tools/report/messages.js'
-import type { SentPart } from '../../../tools/report/trace-reader.js'
+import type { DecodedChunk, SentPart } from '../../../tools/report/trace-reader.js'
 import { groupBy } from '../../../tools/report/values.js'
-import { formatFrame, readFrames } from './frames.js'
+import { readFrames } from './frames.js'
 import { bufferOf, checked, damagedText, describeWrite, joined, notDecoded } from './decoding.js'
 import { findPauses, splitAtPauses } from './http-parts.js'
 import { MessageTexts } from './message-texts.js'
+import { isSegment, type Segment } from './segment.js'
 import { concealPart } from '../../../engine/input/secrets/conceal.js'
-
-/** A numbered part of the data that is sent in one direction of a connection. */
-interface Segment {
-  readonly type: string
-  readonly id: string
-  readonly up: boolean
-  readonly n?: number
-  readonly data?: string
-  readonly isJoined?: true
-}
 
 /** The data that is sent in one direction of a connection. */
 interface Stream {
@@ -72,8 +63,8 @@ const HTTP: MessageFormat = { read: readHttpOrWebSocket }
 const CLOSES = 'closes the connection'
 const CONTROL_TEXTS: Partial<Record<string, string>> = { 'tcp syn': 'connects', 'tcp fin': CLOSES }
 
-/** The text of a message, and the number of its last segment. */
-type Ending = readonly [text: string, last: number]
+/** The text of a message, and the number of its last segment. The end of a connection has no `message`. */
+type Ending = readonly [text: string, last: number, message?: DecodedMessage]
 
 /**
  * Reads the TCP data between hosted programs as messages of HTTP, databases and message brokers. A message may be split over several segments, which
@@ -134,6 +125,10 @@ export class Wire {
     return this.texts.get(id)
   }
 
+  chunkOf(text: string): DecodedChunk | undefined {
+    return this.labels.chunkOf(text)
+  }
+
   /** Describes the data of an event in which a program receives only the first part of a write. */
   splitIn({ id }: TraceEvent): string | undefined {
     return this.splits.get(id)
@@ -165,7 +160,7 @@ export class Wire {
     const ending = (stream.endings ??= groupBy(this.messagesOf(payload), ({ last }) => last)).get(payload.n!)
     if (ending === undefined) return [{ writer: findWriter(end) }]
     return [...groupBy(ending, ({ message }) => findWriter(message.to))].map(([writer, own]) => ({
-      text: joined(own.map(({ message }) => this.labels.textOf(message))),
+      text: this.join(own.map(({ message, last }) => [this.labels.textOf(message), last, message])),
       writer,
     }))
   }
@@ -245,11 +240,16 @@ export class Wire {
       )
     }
     const endings = kind === 'drop' ? this.lost(segment, n) : this.arrived(segment, stream, n)
-    if (endings.length > 0) this.texts.set(id, joined(endings.map(([text]) => text)))
+    if (endings.length > 0) this.texts.set(id, this.join(endings))
     this.lastParts.set(
       id,
       endings.map(([, last]) => stream.sendings.get(last)),
     )
+  }
+
+  private join(endings: readonly Ending[]): string {
+    const messages = endings.flatMap(([, , message]) => message ?? [])
+    return this.labels.addChunk(joined(endings.map(([text]) => text)), messages)
   }
 
   /** Returns whether the next segment has more data of the same write. */
@@ -260,9 +260,8 @@ export class Wire {
   }
 
   private datagramText(data: string): string {
-    return this.readDatagram(data)
-      .map((message) => this.labels.textOf(message))
-      .join('; ')
+    const messages = this.readDatagram(data)
+    return this.labels.addChunk(messages.map((message) => this.labels.textOf(message)).join('; '), messages)
   }
 
   private readDatagram(data: string): readonly DecodedMessage[] {
@@ -278,7 +277,7 @@ export class Wire {
   private decoded(data: string): string | undefined {
     try {
       const value = this.trace.processes.decode?.(bufferOf(data))
-      return value === undefined || typeof value === 'string' ? value : formatFrame(value)
+      return value === undefined || typeof value === 'string' ? value : this.labels.formatDecoded(value)
     } catch (error) {
       return notDecoded(error) + asText(data)
     }
@@ -325,7 +324,7 @@ export class Wire {
     if (segment.type === 'tcp fin') return [[CLOSES, n]]
     return this.messagesOf(segment)
       .filter(({ first, last }) => first <= n && n <= last)
-      .map(({ message, last }) => [this.labels.textOf(message), last])
+      .map(({ message, last }) => [this.labels.textOf(message), last, message])
   }
 
   private arrived(segment: Segment, stream: Stream, n: number): Ending[] {
@@ -339,7 +338,7 @@ export class Wire {
     for (; stream.got < messages.length && messages[stream.got].last < stream.next; stream.got++) {
       const { message, last } = messages[stream.got]
       const text = this.labels.textOf(message)
-      texts.push([message.cut ? `${text} (the rest never came)` : text, last])
+      texts.push([message.cut ? `${text} (the rest never came)` : text, last, message])
     }
     return segment.type === 'tcp fin' ? [...texts, [CLOSES, n]] : texts
   }
@@ -421,9 +420,4 @@ export class Wire {
     if (isHttpRequestStart(asked) || /^HTTP\/1/.test(bytes)) return HTTP
     return [...this.formats.values()].find((format) => format.recognises?.(asked) === true)
   }
-}
-
-function isSegment(payload: unknown): payload is Segment {
-  const type = (payload as { type?: unknown } | null)?.type
-  return typeof type === 'string' && type.startsWith('tcp ')
 }

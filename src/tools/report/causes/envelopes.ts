@@ -9,6 +9,8 @@ type Fields = Readonly<Record<string, unknown>>
 export interface NamedContent {
   readonly name: string
   readonly content?: unknown
+  /** Whether the name is the first element of a tuple. */
+  readonly isTuple?: boolean
 }
 
 /** The fields in which an envelope usually has its message. In a message with a name, other fields are data, such as an entry of a log. */
@@ -52,7 +54,7 @@ function findInner(value: unknown, depth: number, isStrict: boolean): NamedConte
   return isStrict ? undefined : findInOtherFields(value, depth)
 }
 
-const omit = (fields: Fields, name: string): Fields =>
+export const omit = (fields: Fields, name: string): Fields =>
   Object.fromEntries(Object.entries(fields).filter(([field]) => field !== name))
 
 const isKindNumber = (value: unknown): value is number =>
@@ -81,8 +83,8 @@ function findInArguments(
   const content = others.length === 1 ? others[0] : others
   // A list whose elements have one type is data.
   if (isStrict || others.every((other) => typeof other === typeof first)) return undefined
-  if (typeof first === 'string' && isTypeName(first)) return { name: first, content }
-  return isKindNumber(first) ? { name: `type ${first}`, content } : undefined
+  if (typeof first === 'string' && isTypeName(first)) return { name: first, content, isTuple: true }
+  return isKindNumber(first) ? { name: `type ${first}`, content, isTuple: true } : undefined
 }
 
 function findInBody(envelope: Fields, depth: number, isStrict = true): NamedContent | undefined {

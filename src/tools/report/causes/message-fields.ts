@@ -1,7 +1,8 @@
 /** Compares the messages of a run, to find the fields that tell them apart. */
 import { isSameData } from '../../../engine/input/same-data.js'
 import { isRecord } from './changes.js'
-import { isNameless, type NamedContent } from './envelopes.js'
+import { isNameless, type NamedContent, omit, openEnvelope } from './envelopes.js'
+import { pickMessageNameField } from '../values.js'
 
 /** The maximum number of levels, and of fields in one level, that are compared. A larger object is compared as a whole. */
 const MAX_DEPTH = 5
@@ -47,6 +48,8 @@ export class MessageFields {
   private readonly ofKinds = new Map<string, Map<string, Sample>>()
   private readonly kinds = new Set<string>()
   private readonly variants = new Set<string>()
+  /** The number of tuples, by their first element. */
+  private readonly tuples = new Map<string, number>()
   /** The messages that have not been compared yet. Most runs never need a comparison. */
   private readonly added: NamedContent[] = []
 
@@ -67,14 +70,35 @@ export class MessageFields {
     return this.select(message, ({ changes, count }) => changes > 0 || count === 1)
   }
 
-  /** Returns the only field of a nameless message that has an object, if other messages have another one. A union has its kind there. */
-  findVariant({ name, content }: NamedContent): string | undefined {
-    this.compareAdded()
-    return isNameless(name) && this.variants.size > 1 ? findOnlyObjectField(content) : undefined
+  /** Returns the kind of a message, which may only show in comparison with the others, and the result of `omitConstant`. */
+  summarize(message: AddressedContent): NamedContent {
+    const { name, isTuple } = message
+    const content = this.omitConstant(message)
+    // If all tuples begin with the same element, they are only envelopes.
+    if (isTuple && this.tuples.size === 1 && this.tuples.get(name)! > 1) {
+      const inner = openEnvelope('message', content)
+      if (!isNameless(inner.name)) return inner
+    }
+    if (!isNameless(name)) return { name, content }
+    // A union has its kind in the name of its only object.
+    const variant = this.variants.size > 1 ? findOnlyObjectField(message.content) : undefined
+    return variant === undefined
+      ? (this.findNumberedKind(content) ?? { name, content })
+      : { name: variant, content }
+  }
+
+  /** Returns a kind such as `t 2`, if the numbers of its field repeat. Those of a time do not. */
+  private findNumberedKind(content: unknown): NamedContent | undefined {
+    if (!isRecord(content)) return undefined
+    const field = pickMessageNameField(Object.keys(content).filter((key) => Number.isInteger(content[key])))
+    const sample = field === undefined ? undefined : this.ofAll.get(`.${field}`)
+    if (sample === undefined || sample.values.size > Math.min(MAX_KINDS, sample.count / 2)) return undefined
+    return { name: `${field} ${content[field!] as number}`, content: omit(content, field!) }
   }
 
   private compareAdded(): void {
-    for (const { name, content } of this.added.splice(0)) {
+    for (const { name, content, isTuple } of this.added.splice(0)) {
+      if (isTuple) this.tuples.set(name, (this.tuples.get(name) ?? 0) + 1)
       this.compare(name, content, '', 0)
       const variant = isNameless(name) ? findOnlyObjectField(content) : undefined
       if (variant !== undefined) this.variants.add(variant)

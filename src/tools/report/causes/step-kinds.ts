@@ -53,9 +53,16 @@ export function getMessageTitle({ name, label }: Pick<Message, 'name' | 'label'>
 }
 
 /** Returns the name and the content of a message with its sender and receiver. */
-export const toAddressedContent = ({ name, content, sender, to }: Message): AddressedContent => ({
+export const toAddressedContent = ({
   name,
   content,
+  isTuple = false,
+  sender,
+  to,
+}: Message): AddressedContent => ({
+  name,
+  content,
+  isTuple,
   from: sender?.event.node,
   to,
 })

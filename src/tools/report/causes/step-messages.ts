@@ -50,7 +50,13 @@ export class StepMessages {
 
   sendOnSocket(sending: TraceEvent, name: string, sender: TraceStep): void {
     const { id, at, peer, payload } = sending
-    const message = { ...toProgramMessage(payload as Segment, name), sender, to: peer!, sentAt: at, sending }
+    const message = {
+      ...toProgramMessage(payload as Segment, name, this.wire),
+      sender,
+      to: peer!,
+      sentAt: at,
+      sending,
+    }
     this.messages.set(id, [...(this.messages.get(id) ?? []), message])
     this.unlisted.add(message)
   }
@@ -115,7 +121,7 @@ export class StepMessages {
     if (name === undefined) return undefined
     const origin = this.originOf(event, segment.id, segment.up ?? true, sending)
     const message: Message = {
-      ...toProgramMessage(segment, name),
+      ...toProgramMessage(segment, name, wire),
       isSplit: split !== undefined,
       repeat: isDuplicate ? 'duplicate' : wire.isRetransmission(copy) ? 'TCP retransmission' : undefined,
       sender: origin?.event.node === event.peer ? origin : undefined,
@@ -176,8 +182,10 @@ export class StepMessages {
 const toProgramMessage = (
   { id, up = true, type }: Segment,
   name: string,
+  wire: DecodedTraffic,
 ): Omit<Message, 'sender' | 'to' | 'sentAt'> => ({
   name,
+  chunk: wire.chunkOf(name),
   connection: id,
   isOfProgram: true,
   isAnswer: !up,
@@ -186,7 +194,7 @@ const toProgramMessage = (
 
 export function toProtocolMessage(
   payload: unknown,
-): Pick<Message, 'name' | 'content' | 'isAnswer' | 'isCall' | 'isOfProgram' | 'isForeign'> {
+): Pick<Message, 'name' | 'content' | 'isAnswer' | 'isCall' | 'isOfProgram' | 'isForeign' | 'isTuple'> {
   const type = (payload as { readonly type?: unknown } | null)?.type
   const isCall = type === 'seedbed/request' || type === 'member/call'
   const isAnswer = type === 'seedbed/reply' || type === 'member/reply'

@@ -1,5 +1,6 @@
 import type { TraceEvent } from '../../../engine/trace/index.js'
 import type { ProcessSnapshot, ViewStatus } from '../../../engine/trace/process-log.js'
+import type { DecodedChunk } from '../trace-reader.js'
 import type { Change } from './changes.js'
 import type { Write } from './disk-contents.js'
 import type { LogEntry } from './log-entries.js'
@@ -16,9 +17,13 @@ export interface Message {
   readonly label?: string | undefined
   /** Whether its name is not its own `type`: it was found in an envelope, is a number, or is missing. */
   readonly isForeign?: boolean
+  /** Whether its name is the first element of a tuple. */
+  readonly isTuple?: boolean
   /** The fields of all messages of the run, except those of programs. */
   readonly fields?: MessageFields
   readonly isOfProgram: boolean
+  /** The data of a program's message, if it has JSON or other decoded values. */
+  readonly chunk?: DecodedChunk | undefined
   /** Whether it is the reply to a call, or data from the server of a connection. */
   readonly isAnswer: boolean
   readonly isCall?: boolean

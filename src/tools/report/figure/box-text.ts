@@ -13,7 +13,7 @@ import { abbreviate } from '../values.js'
 import { continuesCause } from './dependencies.js'
 import type { Line } from './figure.js'
 import { losesEntries } from './log-changes.js'
-import { formatFields, formatLabel, labelProgramMessage } from './message-label.js'
+import { formatFields, formatLabel, labelMessage } from './message-label.js'
 import { type FaultPayload, isFirstStart, type Scene } from './scene.js'
 
 const MAX_LINE_LENGTH = 56
@@ -117,7 +117,7 @@ export class BoxWriter {
     if (event.kind === 'invoke' || hasArrival || (!hasContent && !violating.has(step))) return { text: '' }
     // A step must not seem to happen by itself.
     if (received) {
-      const name = received.isOfProgram ? labelProgramMessage(received.name) : received.name
+      const name = received.isOfProgram ? labelMessage(received, this.scene.trace) : received.name
       return { text: `← ${event.peer} ${abbreviate(name, MAX_SHORT_LENGTH)}` }
     }
     const text = isContinuation(step) ? '' : texts.trigger(step)

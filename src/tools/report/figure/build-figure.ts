@@ -1,11 +1,11 @@
 /** Turns the chosen steps of a run into the rows, arrows and lanes of a figure. */
 import type { TraceEvent } from '../../../engine/trace/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
-import { describeCycle } from '../causes/cycle.js'
 import type { Message, TraceStep } from '../causes/steps.js'
 import { toOneLine } from '../text/safe-text.js'
 import { describeDrop } from '../text/trace-lines.js'
 import { groupBy } from '../values.js'
+import { placeBanners } from './banners.js'
 import { BoxWriter } from './box-text.js'
 import { writeCaption } from './caption.js'
 import { type Choice, chooseSteps } from './choose-steps.js'
@@ -28,26 +28,27 @@ export function buildFigure(result: RunResult, options: FigureOptions): Figure {
   const scene = createScene(result, options)
   const repetitions = findRepetitions(scene)
   const choice = chooseSteps(scene, options, repetitions)
-  const messages = listMessages(scene, choice)
+  const listed = listMessages(scene, choice)
+  const firstAttempts = listFirstAttempts(listed, choice, scene)
+  const messages = [...listed, ...firstAttempts]
   const rowOf = buildStepRows(scene, choice, messages, repetitions)
   const departures = buildDepartureRows(messages, rowOf, scene)
   const mark = createInstanceMarker(options.label ? [] : messages)
   const arrows = messages.map((message) => {
     const arrow = toArrow(message, scene, rowOf, departures.get(findSending(message, scene)?.id))
     // The layout must measure the text that is shown.
-    return { ...arrow, text: concealSecrets(mark(message, arrow.text)) }
+    const text = concealSecrets(mark(message, arrow.text))
+    return { ...arrow, text, isFirstAttempt: firstAttempts.has(message) }
   })
   const losses = arrows.flatMap(({ isLost, end }) => (isLost ? end! : []))
   const dots = scene.steps.flatMap((step) =>
     choice.dots.has(step) ? { event: step.event, node: getLane(step), lines: [] } : [],
   )
-  const rows = [
-    ...listHeadings(scene, rowOf),
-    ...rowOf.values(),
-    ...dots,
-    ...departures.values(),
-    ...losses,
-  ].sort((a, b) => a.event.id - b.event.id)
+  const rows = placeBanners(
+    [...rowOf.values(), ...dots, ...departures.values(), ...losses].sort((a, b) => a.event.id - b.event.id),
+    arrows,
+    scene.explanation?.cycle,
+  )
   const used = new Set([...rows.map(({ node }) => node), ...arrows.flatMap(({ from, to }) => [from, to])])
   const { serverIds } = scene.run
   const keepsIdle = serverIds.size <= MAX_IDLE_SERVERS && scene.run.hosts.size === 0
@@ -89,14 +90,40 @@ function listMessages(scene: Scene, { steps, isComplete }: Choice): Message[] {
     const hasFirstText = (one: Message): boolean =>
       labelOf(one) ===
       labelOf(listOtherCopies(one).find(isDrawn) ?? stubs.find(({ name }) => name === one.name)!)
-    const undrawn = sent.filter(
-      (one) => !isDrawn(one) && (isLoss(one) || (stubs.includes(one) && (isComplete || hasFirstText(one)))),
-    )
+    // TCP may deliver the writes of several steps together, and their arrow begins at only one of these.
+    const isMerged = (one: Message): boolean =>
+      one.isOfProgram && one.receiver?.received !== undefined && one.receiver.received.sender !== step
+    const undrawn = sent.flatMap((one) => {
+      if (isDrawn(one)) return isMerged(one) ? toStub(one) : []
+      return isLoss(one) || (stubs.includes(one) && (isComplete || hasFirstText(one))) ? one : []
+    })
     const arriving = received && (steps.has(received.sender!) || isFromAbove) ? [received] : []
     return [...arriving, ...undrawn.slice(0, isComplete ? undefined : MAX_COPIES)].filter(
       (message) => labelOf(message) !== undefined,
     )
   })
+}
+
+const toStub = ({ arrival: _, ...message }: Message): Message => ({
+  ...message,
+  receiver: undefined,
+  repeat: undefined,
+})
+
+/** Returns stubs for the messages whose arrow begins only at a retransmission, unless the loss of their first attempt is drawn. */
+function listFirstAttempts(messages: readonly Message[], { steps }: Choice, scene: Scene): Set<Message> {
+  const lost = new Set(
+    messages.flatMap(({ arrival, sending }) => (arrival?.kind === 'drop' ? [sending?.id] : [])),
+  )
+  const needsStub = (one: Message): boolean =>
+    steps.has(one.sender!) &&
+    steps.has(one.receiver!) &&
+    findSending(one, scene) !== one.sending &&
+    !lost.has(one.sending?.id)
+  // The retransmission may also deliver what later steps have written.
+  const findOwnPart = (one: Message): Message =>
+    one.sender!.sent.find(({ sending }) => sending?.id === one.sending?.id) ?? one
+  return new Set(messages.filter(needsStub).map((one) => toStub(findOwnPart(one))))
 }
 
 function buildStepRows(
@@ -178,13 +205,15 @@ function toArrow(
   { labelOf, texts, steps }: Scene,
   rowOf: ReadonlyMap<TraceStep | undefined, Row>,
   departure: Row | undefined,
-): Arrow {
+): Omit<Arrow, 'isFirstAttempt'> {
   const { sender, receiver, arrival, repeat, to } = message
   // A message that is lost after the period is still on its way.
   const isLost =
     arrival?.kind === 'drop' &&
     arrival.at <= steps.at(-1)!.event.at + (arrival.at === message.sentAt ? Infinity : 0)
   const from = getSource(message)
+  const isResent = repeat === 'TCP retransmission'
+  const remark = isResent ? `, sent at ${Math.round(message.sentAt)} ms, resent by TCP` : ' again'
   return {
     from,
     to,
@@ -192,16 +221,10 @@ function toArrow(
     end: isLost ? { event: arrival, node: to, lines: [] } : rowOf.get(receiver),
     isLost,
     isRepeat: repeat !== undefined,
-    text: `${labelOf(message)}${repeat ? ' again' : ''}`,
+    isResent,
+    text: `${labelOf(message)}${repeat ? remark : ''}`,
     title: `${from} → ${to}: ${texts.message(message)}${isLost ? ` (${describeDrop(arrival)})` : ''}`,
     step: (isLost || !rowOf.has(receiver) ? sender : receiver)?.event.id,
     request: receiver && findRequest(receiver)?.event.id,
   }
-}
-
-/** Returns the banner above the steps that a stuck system repeats. */
-function listHeadings({ explanation }: Scene, rowOf: ReadonlyMap<TraceStep | undefined, Row>): Row[] {
-  const cycle = explanation?.cycle
-  const first = cycle?.steps.find((step) => rowOf.has(step))
-  return first ? [{ event: first.event, node: undefined, lines: [{ text: describeCycle(cycle!) }] }] : []
 }

@@ -24,7 +24,7 @@ export function writeCaption(
     .filter(
       (one) => getSource(one) !== one.to && !one.isClosing && !(one.isOfProgram && one.name === 'connects'),
     ).length
-  const shown = arrows.filter(({ start }) => start).length
+  const shown = arrows.filter(({ start, isFirstAttempt }) => start && !isFirstAttempt).length
   const ends = new Set(arrows.flatMap(({ start, end }) => [start, end]))
   const time = (ms: number): string => formatInteger(Math.round(ms))
   const [from, to] = [time(first.at), time(last.at)]

@@ -26,7 +26,10 @@ export interface Lane {
 
 /** A step, the loss of a message, or a fault. Without a node, it is a banner across all lanes. */
 export interface Row {
+  /** The event that gives the row its place. A banner may have that of the row below it. */
   readonly event: TraceEvent
+  /** The id of the step that it selects in a report. Default: that of `event`. */
+  readonly step?: number
   readonly node: string | undefined
   readonly lines: readonly Line[]
   readonly isViolating?: boolean
@@ -46,6 +49,10 @@ export interface Arrow {
   readonly isLost: boolean
   /** Whether it is a duplicate or a retransmission. */
   readonly isRepeat: boolean
+  /** Whether TCP has sent it again. Its text says when its program has sent it. */
+  readonly isResent: boolean
+  /** Whether it is the stub for the first attempt of a message that has another arrow. */
+  readonly isFirstAttempt: boolean
   readonly text: string
   /** The description of the whole message. */
   readonly title: string

@@ -3,8 +3,10 @@ import type { Trace } from '../../../engine/trace/index.js'
 import { isRecord } from '../causes/changes.js'
 import type { Message } from '../causes/steps.js'
 import { abbreviate, formatPlain } from '../values.js'
-import { isNameless } from '../causes/envelopes.js'
-import { getMessageTitle, toAddressedContent } from '../causes/step-kinds.js'
+import { isNameless, type NamedContent } from '../causes/envelopes.js'
+import type { MessageFields } from '../causes/message-fields.js'
+import type { DecodedChunk } from '../trace-reader.js'
+import { getMessageTitle, isOpaqueName, toAddressedContent } from '../causes/step-kinds.js'
 import { shortenIds } from '../causes/frames.js'
 
 const MAX_LABEL_LENGTH = 40
@@ -13,7 +15,7 @@ const MAX_DEPTH = 6
 
 /** Fields that order the rounds of a protocol, fields that only match a response to its request, and fields whose value needs no name. */
 const EPOCH_FIELD = /^(?:term|ballot|view|epoch|promised|version|slot|zxid)$/i
-const BOOKKEEPING_FIELD = /^(?:id|request|serial|client|transaction|branch|at|era)$|Id$/
+const BOOKKEEPING_FIELD = /^(?:[piu]?id|[gu]uid|request|serial|client|transaction|branch|at|era)$|(?:Id|_id)$/
 const RESULT_FIELD = /^(?:value|result|)$/
 
 /** Parts of a lower rank are kept first. */
@@ -29,12 +31,17 @@ interface Part {
   readonly rank: Rank
 }
 
-const plain = (value: unknown): string => formatPlain(value, 24)
+const plain = (value: unknown): string =>
+  formatPlain(typeof value === 'string' ? shortenIds(value) : value, 24)
+
+const isRandomId = (value: unknown): boolean =>
+  typeof value === 'string' && /^[\da-f]{8}…$/.test(shortenIds(value))
 
 function describeScalar(value: unknown, field: string, nodes: readonly string[]): Part {
   const named = `${field} ${plain(value)}`
   if (RESULT_FIELD.test(field)) return { text: plain(value), rank: Rank.word }
-  if (BOOKKEEPING_FIELD.test(field) || value === null) return { text: named, rank: Rank.bookkeeping }
+  if (BOOKKEEPING_FIELD.test(field) || value === null || isRandomId(value))
+    return { text: named, rank: Rank.bookkeeping }
   if (typeof value === 'boolean') return { text: value ? field : `${field}: false`, rank: Rank.word }
   const isWord = typeof value === 'string' && !nodes.includes(value)
   return isWord ? { text: plain(value), rank: Rank.word } : { text: named, rank: Rank.number }
@@ -80,7 +87,7 @@ const withDetails = (name: string, details: string): string =>
   abbreviate(details === '' ? name : `${name}(${details})`, MAX_LABEL_LENGTH + 8)
 
 /** Shortens the text of a program's message: hashes keep their first digits, and words in JSON lose their quotes. */
-export const labelProgramMessage = (text: string): string =>
+const shortenProgramText = (text: string): string =>
   abbreviate(
     shortenIds(text.slice(0, 4 * MAX_LABEL_LENGTH)).replace(/(?<=[{[,:])"([\w.-]+)"/g, '$1'),
     MAX_LABEL_LENGTH,
@@ -106,12 +113,36 @@ export function createInstanceMarker(
 
 /** Returns the name of a message with what `toLabel` has said about it, or else with its fields. */
 export function labelMessage(message: Message, trace: Trace): string {
-  const { name, content, isOfProgram, isForeign, label, fields } = message
-  if (isOfProgram) return labelProgramMessage(name)
+  const { name, isOfProgram, label, fields, chunk } = message
+  const nodes = trace.nodeIds()
+  if (chunk !== undefined)
+    return labelFirstMessage(message, chunk, nodes) + (chunk.others > 0 ? ` +${chunk.others} more` : '')
+  if (isOfProgram) return shortenProgramText(name)
   if (label !== undefined) return withDetails(getMessageTitle(message), '')
-  const whole = formatLabel(name, content, trace.nodeIds())
-  if (fields === undefined || (!isForeign && !whole.endsWith('…)'))) return whole
-  const differing = fields.omitConstant(toAddressedContent(message))
-  const kind = fields.findVariant(message) ?? name
-  return differing === undefined && isNameless(kind) ? whole : formatLabel(kind, differing, trace.nodeIds())
+  const { name: kind, content } = fields ? chooseContent(message, fields, nodes) : message
+  return formatLabel(kind, content, nodes)
+}
+
+/** Returns the kind of a message and the fields for its label: all if it has its own name and they fit, or else those that differ. */
+function chooseContent(message: Message, fields: MessageFields, nodes: readonly string[]): NamedContent {
+  const { name, content, isForeign } = message
+  if (!isForeign && !formatLabel(name, content, nodes).endsWith('…)')) return message
+  const summary = fields.summarize(toAddressedContent(message))
+  return summary.content === undefined && isNameless(summary.name) ? message : summary
+}
+
+/** Labels the first message of a program's chunk. The start line of HTTP comes before its kind. */
+function labelFirstMessage(
+  message: Message,
+  { text, body, fields }: DecodedChunk,
+  nodes: readonly string[],
+): string {
+  if (body === undefined) return shortenProgramText(text)
+  const isForeign = isOpaqueName(body.name) || body.isTuple === true
+  const { name, content } = chooseContent({ ...message, ...body, isForeign }, fields, nodes)
+  const head = shortenIds(body.head).replace(/^WebSocket \w+ /, '')
+  if (!isNameless(name)) return formatLabel(head + name, content, nodes)
+  // A short value without a kind is clearest as it is.
+  const whole = head + formatPlain(body.content, MAX_LABEL_LENGTH + 1)
+  return whole.length <= MAX_LABEL_LENGTH ? whole : formatLabel(head || name, content, nodes)
 }

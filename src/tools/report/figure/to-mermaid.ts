@@ -35,10 +35,10 @@ export function toMermaid(result: RunResult): string {
   ]
   /** The last row with a note on each lane. */
   const lastNotes = new Map<string | undefined, Row>()
-  const draw = ({ from, to, start, end, text, isLost }: Arrow): string => {
+  const draw = ({ from, to, start, end, text, isLost, isResent }: Arrow): string => {
     const isStale =
       start && [from, undefined].some((lane) => (lastNotes.get(lane)?.event.id ?? -1) > start.event.id)
-    const when = isStale ? `, sent at ${Math.round(start.event.at)} ms` : ''
+    const when = isStale && !isResent ? `, sent at ${Math.round(start.event.at)} ms` : ''
     return `${ids.get(from)}${isLost ? '--x' : end ? '->>' : '--)'}${ids.get(to)}: ${escapeMermaid(text + when)}`
   }
   const note = (over: string, text: string): string[] =>

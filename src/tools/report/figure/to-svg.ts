@@ -228,7 +228,7 @@ function drawRow(
   const place = layout.places.get(row)!
   const width = node === undefined ? layout.width - GUTTER - 8 : place.width
   const x = node === undefined ? GUTTER + width / 2 : layout.x(node)
-  const mark = { 'data-step': event.id }
+  const mark = { 'data-step': row.step ?? event.id }
   if (place.lines.length > 0) {
     // The HTML report names a fault for as long as it lasts.
     const end = until === undefined ? undefined : findExtent({ from: event.id, to: until }, rows, layout)[1]

@@ -1,7 +1,8 @@
 import fc from 'fast-check'
-import { callers, constant, ensure, nemesis, run, scenario, story } from 'seedbed'
+import { callers, constant, ensure, nemesis, run, scenario, setting, story } from 'seedbed'
 import { toMermaid, toSvg } from 'seedbed/report'
 import { describe, expect, it } from 'vitest'
+import { placeBanners } from '../../../../src/tools/report/figure/banners.js'
 import { buildFigure } from '../../../../src/tools/report/figure/build-figure.js'
 import { getHead } from '../../../../src/tools/report/figure/routes.js'
 import { explainRun } from '../../../../src/tools/report/causes/explanation.js'
@@ -217,6 +218,49 @@ describe('a figure', () => {
     const plan = { faults: [cut], operations: [] }
     const result = await run(plain(process, 2), { seed: 1, plan, trace: true, outsideModel: true })
     expect(buildFigure(result, { to: 45 }).walls).toHaveLength(count)
+  })
+
+  const listCovered = (figure) => {
+    const { places, routes } = layOut(figure)
+    const banners = [...places].flatMap(([{ node }, place]) => (node === undefined ? place : []))
+    expect(banners).toHaveLength(1)
+    return [...routes.values()].filter(
+      (route) => route[0][0][1] < banners[0].top && route.at(-1)[1][1] > banners[0].top,
+    )
+  }
+
+  it.each([
+    ['that is a setting above all messages', { fault: 'setting', name: 'mode', value: 'fast' }, 0],
+    ['above a message of its time that it drops', { fault: 'partition', groups: [['n1'], ['n2']] }, 0],
+    [
+      'below a message that escapes it',
+      { fault: 'latency', from: ['n1'], to: ['n2'], extra: constant(500) },
+      1,
+    ],
+  ])('has a fault %s', async (_, fault, covered) => {
+    const process = (env) => ({
+      start: () => env.id === 'n1' && env.send('n2', { type: setting(env, 'mode', ['slow', 'fast']) }),
+      receive() {},
+    })
+    const plan = { faults: [{ ...fault, at: 0 }], operations: [] }
+    const result = await run(plain(process, 2), { seed: 1, plan, trace: true, outsideModel: true })
+    const figure = buildFigure(result, { to: 45 })
+    expect([figure.arrows.length, listCovered(figure).length]).toEqual([1, covered])
+    const { id } = [...result.trace].find(({ kind }) => kind === 'fault')
+    expect(toSvg(result, { to: 45 })).toContain(`<g data-step="${id}"`)
+  })
+
+  it('has the banner of a cycle above the sender of its first message', () => {
+    const [start, send, arrival] = [0, 95, 100].map((at, id) => ({
+      event: { id, at },
+      node: 'n1',
+      lines: [],
+    }))
+    const cycle = { steps: [arrival], omitted: 0, periods: [{ ms: 100, isRegular: true }] }
+    const placeFor = (rows, sender) =>
+      placeBanners(rows, [{ start: sender, end: arrival }], cycle).findIndex(({ node }) => node === undefined)
+    const once = { ...start, lines: [{ text: 'restarted', isBold: true }] }
+    expect([placeFor([start, send, arrival], send), placeFor([once, send, arrival], once)]).toEqual([1, 2])
   })
 
   it('heads a lane with a role, and shows a passing state below it', async () => {
