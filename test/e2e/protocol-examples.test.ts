@@ -25,7 +25,13 @@ it('each protocol with scenarios has a simTest example in its README', () => {
 })
 
 it('the examples in the protocol READMEs pass without a warning', async () => {
-  const { code, text } = await project.shell('npx vitest run --no-isolate --maxWorkers 1 --reporter default')
+  const { code, text } = await project.shell(
+    'npx vitest run --no-isolate --maxWorkers 1 --reporter default',
+    {
+      // The default runs up to 1,000 seeds of each. The tests of the families search for bugs.
+      SEEDBED_SEEDS: '20',
+    },
+  )
   expect(code, text).toBe(0)
   expect(text).toContain(`Test Files  ${examples.size} passed`)
   expect(text.match(/^.*\[[a-z]+(-[a-z]+)+\]$/gm)).toBeNull()

@@ -47,7 +47,8 @@ const BUILT_IN_CODECS: readonly BuiltInCodec[] = [
   {
     is: (value) => Buffer.isBuffer(value),
     open: (bytes: Buffer) => ({ bytes: new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length) }),
-    restore: ({ bytes }) => Buffer.from(bytes as Uint8Array),
+    // `unpackValue` has copied the bytes, so they fill their own buffer.
+    restore: ({ bytes }) => Buffer.from((bytes as Uint8Array).buffer),
   },
   {
     is: types.isNativeError,

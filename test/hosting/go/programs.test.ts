@@ -191,7 +191,7 @@ describe.skipIf(!hasGo)('a Go program', { timeout: COLD }, () => {
 
   it('may exit with the code of a panic, and is restarted', async () => {
     const { verdict, trace } = await output(
-      programs({ probe: probe('exit', { restartAfter: seconds(2500) }) }),
+      programs({ probe: probe('exit', { restartAfter: seconds(2500), mayFail: true }) }),
     )
     expect(verdict).toBe('pass')
     expect([...trace!].filter(({ kind }) => kind === 'note').map(({ payload }) => payload)).toMatchObject(
