@@ -26,6 +26,8 @@ function visited(faults: Faults, more = {}) {
     faults,
     duration: seconds(10),
     checks: [answersEveryRequest()],
+    // `recovers` would require the lost servers.
+    defaultChecks: false,
     ...more,
   })
 }

@@ -43,10 +43,10 @@ it('a plan of programs loses most faults and requests in a dozen runs', async ()
 it('the exports of a program count as its fields', async () => {
   const desk = programs({ desk: '../node/programs/ticket-desk.js' })
   const checks = [ensure('c', (all) => !(all.desk.exports.minutes > 5))]
-  const { warnings } = await judgeCampaign(scenario({ name: 'desk', servers: desk, duration: 100, checks }), {
+  const { reasons } = await judgeCampaign(scenario({ name: 'desk', servers: desk, duration: 100, checks }), {
     seeds: 1,
   })
-  expect(warnings.join()).toMatch(/"exports.minutes" .*servers have: exports.seconds/)
+  expect(reasons[0].message).toMatch(/"exports.minutes" .*servers have: exports.seconds/)
 })
 
 it('a story goes on to the timers of a program, and shows its exports', async () => {
