@@ -17,7 +17,7 @@ it.each([
   })
   const leaving = scenario({
     name: 'leaving',
-    servers: programs({ leaving: `./programs/${file}` }),
+    servers: programs({ leaving: { file: `./programs/${file}`, mayFail: true } }),
     duration: seconds(5),
     checks: [look],
   })
