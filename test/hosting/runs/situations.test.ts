@@ -219,7 +219,7 @@ describe('as in turmoil', () => {
     { idempotent: false },
     async (sim) => {
       const charges = () => sim.node('payments').process.exports?.charges
-      await sim.until(charges)
+      await sim.until(() => charges() !== undefined)
       const order = sim.ask('c1', { url: 'http://shop:3000/orders/o-1', method: 'PUT' })
       await sim.until(() => charges().length === 1)
       sim.hold({ from: 'payments' })
