@@ -32,7 +32,16 @@ function systemOf(
     },
   })
   const faults = nemesis({ only: ['latency'] })
-  const system = scenario({ name: 'item', servers: { count: 1, process }, faults, duration: 20, checks })
+  // One server has no messages to delay.
+  const untested = ['unreached-state:a fault that touched something']
+  const system = scenario({
+    name: 'item',
+    servers: { count: 1, process },
+    faults,
+    duration: 20,
+    checks,
+    untested,
+  })
   return { system, countRuns: () => runs }
 }
 
