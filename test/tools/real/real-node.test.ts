@@ -37,6 +37,7 @@ it('the seedbed/real bundle contains no simulator code and is smaller than 57 kB
   expect(shared.sort()).toEqual([
     'any-realm',
     'bind-methods',
+    'bytes',
     'copies',
     'disk',
     'encoding',
