@@ -253,7 +253,7 @@ const alsoImported = {
   ...Object.fromEntries(['programs', 'maelstrom', 'sync', 'server', 'races'].map((name) => [name, [plugIn]])),
   // A test does the work of `replay` and `shrink` if the command has started its runner.
   test: [...publicSources, '^src/tools/cli/runner/(answer-request|hold-timers)\\.ts$'],
-  vitest: publicSources,
+  vitest: [...publicSources, '^src/checks/check/linearizability/search-limit\\.ts$'],
 }
 
 /** @type {import('dependency-cruiser').IForbiddenRuleType[]} */
@@ -367,10 +367,13 @@ const forbidden = [
         ...[
           '^studio/',
           '^src/tools/report/',
-          '^src/tools/lab/(page-data|steps|advice|solution-module|newer-built-ins)\\.ts$',
+          '^src/tools/lab/(page-data|steps|advice|solution-module|newer-built-ins|instrument|unclosed|method-line)\\.ts$',
           '^src/engine/input/decode-text\\.ts$',
           '^src/engine/trace/view\\.ts$',
           '^src/runs/search/failure\\.ts$',
+          // A changed run is described, and compared with its original, as in a replay.
+          '^src/engine/faults/(describe-fault|kinds/links)\\.ts$',
+          '^src/runs/search/(idle-checks|shrink/same-violation)\\.ts$',
           '^scenarios/(by-name\\.ts|names\\.json)$',
         ],
         ...publicSources,

@@ -19,7 +19,7 @@ import { getDetection } from '../run/late-findings.js'
 import { upgradeFailure } from '../../stored/failure.js'
 import { concealFailure, revealFailure } from './failure-secrets.js'
 import { checkScenario } from '../scenario/scenario.js'
-import { decodeRequests, encodeRequests } from '../run/stored-requests.js'
+import { decodeRequests, encodeRequests } from './stored-requests.js'
 
 /** The version of the failure file. Older files are converted when they are read. @public */
 export const FAILURE_VERSION = 2

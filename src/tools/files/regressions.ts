@@ -19,7 +19,7 @@ import { readWith } from './read-failure.js'
 import { followLinks } from '../system/follow-links.js'
 import { writeVerbatim } from './write-whole.js'
 import { getConcealedInput } from '../../runs/search/failure-secrets.js'
-import { encodeRequests } from '../../runs/run/stored-requests.js'
+import { encodeRequests } from '../../runs/search/stored-requests.js'
 import { toStoredFailure } from '../../runs/search/failure.js'
 
 /** A failure that a test found earlier. */

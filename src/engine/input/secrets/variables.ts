@@ -69,7 +69,7 @@ export const listDeclaredVariables = (): Variable[] => [
 
 export const getVariablesVersion = (): number => state.version
 
-function copyEnvironment(): Readonly<Record<string, unknown>> {
+function copyEnvironment(): NonNullable<Host['env']> {
   try {
     return { ...host?.env }
   } catch (error) {

@@ -10,7 +10,7 @@ import { compressResult, mapPlan, type QueueJob } from './jobs.js'
 import { type QueuedCampaign, resolveSubject } from './order.js'
 import type { QueueStore } from './queue-store.js'
 import { revealRecord } from '../../../engine/input/secrets/references.js'
-import { decodeRequests } from '../../../runs/run/stored-requests.js'
+import { decodeRequests } from '../../../runs/search/stored-requests.js'
 
 /** A job fails when this many workers have died with it, because it is then the likely cause. */
 const MAX_WORKER_CRASHES = 5

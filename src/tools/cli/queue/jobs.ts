@@ -3,7 +3,7 @@ import type { ShrinkTask } from '../../campaign/executor.js'
 import { replaceJsonValue } from '../output/print.js'
 import type { QueuedCampaign } from './order.js'
 import { concealRecord, revealRecord } from '../../../engine/input/secrets/references.js'
-import { decodeRequests, encodeRequests } from '../../../runs/run/stored-requests.js'
+import { decodeRequests, encodeRequests } from '../../../runs/search/stored-requests.js'
 import { isObject } from '../../../engine/input/index.js'
 import type { Plan } from 'seedbed'
 

@@ -10,7 +10,7 @@ import { listBatchesFrom, findBatch, getJobId, decompressResult, mapPlan, type Q
 import type { QueuedCampaign } from './order.js'
 import type { QueueStore } from './queue-store.js'
 import { concealRecord } from '../../../engine/input/secrets/references.js'
-import { encodeRequests } from '../../../runs/run/stored-requests.js'
+import { encodeRequests } from '../../../runs/search/stored-requests.js'
 
 const POLL_MS = 200
 /** The number of jobs that are added with one request. */

@@ -12,7 +12,7 @@ import { upgradeJournal } from '../../../stored/journal.js'
 import { getCurrentName } from '../../../stored/strategy-names.js'
 import { concealRecord, revealRecord } from '../../../engine/input/secrets/references.js'
 import { refused } from '../../files/bad-input.js'
-import { decodeRequests, encodeRequests } from '../../../runs/run/stored-requests.js'
+import { decodeRequests, encodeRequests } from '../../../runs/search/stored-requests.js'
 
 const VERSION = 2
 const VERDICTS = ['pass', 'fail', 'undecided']

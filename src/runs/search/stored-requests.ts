@@ -2,7 +2,7 @@
 import { isUint8Array } from '../../engine/input/any-realm.js'
 import { InputError } from '../../engine/input/index.js'
 import { decode, encode } from '../../engine/kernel/encoding.js'
-import type { PlannedOperation } from './pending-operations.js'
+import type { PlannedOperation } from '../run/pending-operations.js'
 
 interface WithOperations {
   readonly operations: readonly (PlannedOperation & { readonly encoded?: true })[]

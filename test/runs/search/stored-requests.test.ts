@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { callers, ensure, run, scenario } from 'seedbed'
 import { failureOf, parseFailure, replay } from 'seedbed/search'
 import { expect, it } from 'vitest'
-import { decodeRequests } from '../../../src/runs/run/stored-requests.js'
+import { decodeRequests } from '../../../src/runs/search/stored-requests.js'
 import { compressResult, decompressResult } from '../../../src/tools/cli/queue/jobs.js'
 import { writeFailure } from '../../../src/tools/files/failure-files.js'
 
