@@ -58,7 +58,7 @@ export class Router {
     this.routes.set(arrow, route)
     const head = getHead(arrow, route)
     this.heads.add(head, head[0][1], head[1][1])
-    // Two arrows with one corner could not be told apart.
+    // Two arrows with one corner would look like one.
     for (const [corner] of route.slice(1)) this.addTail(corner)
     for (const line of route) this.lines.add(line, line[0][1], line[1][1])
   }
