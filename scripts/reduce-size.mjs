@@ -36,14 +36,15 @@ function reducedMap(text, shifts) {
  * The option of tsup for this comes too early: its conversion to CommonJS garbles code without spaces.
  *
  * @param {string} text
- * @param {boolean} minifyIdentifiers - whether to shorten local names. Those of the library stay, because reports show them
+ * @param {boolean} isCommand - whether to shorten local names. Those of the library stay, because reports show them
  */
-const reducedCode = async (text, minifyIdentifiers) =>
+const reducedCode = async (text, isCommand) =>
   (
     await transform(text, {
       minifyWhitespace: true,
       minifySyntax: true,
-      minifyIdentifiers,
+      // Where `replay --break` pauses, users inspect the variables.
+      minifyIdentifiers: isCommand && !/\bdebugger;/.test(text),
       target: 'node20',
       lineLimit: 160,
     })
