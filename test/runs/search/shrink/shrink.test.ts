@@ -124,7 +124,8 @@ describe('shrink()', () => {
     const failing = await found(of, mutant, 0)
     const spelled = vi.spyOn(JSON, 'stringify')
     const shrunk = (await shrink(failing, of, { mutant, runs: 5 }))!
-    const calls = spelled.mock.calls.length
+    // Each request is also serialised once, however many candidates have it.
+    const calls = spelled.mock.calls.filter(([value]) => !(value as { f?: string } | undefined)?.f).length
     spelled.mockRestore()
     expect(shrunk).toMatchObject({ runs: 5, minimal: false, exhausted: true })
     expect(calls).toBeLessThan(400)
