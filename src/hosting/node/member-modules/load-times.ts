@@ -53,5 +53,5 @@ export function formatLoadingHint(times: ReadonlyMap<string, number>, totalMs: n
   )
   const [took, total] = [saving, totalMs].map((ms) => Math.round(ms / 1000))
   const [subject, object] = specifiers.length > 1 ? ['they keep', 'them'] : ['it keeps', 'it']
-  return `each start of a member loads ${specifiers.join(' and ')} again. If ${subject} no state, share ${object} to save about ${took} of ${total} s. After the import of seedbed/node, write: ${imports.join('; ')}; cluster(start, { replace: { ${entries.join(', ')} } })`
+  return `each start of a member loads ${specifiers.join(' and ')} again. If ${subject} no state, share ${object} to save about ${took} of ${total} s, less the extra runs that test for shared state. After the import of seedbed/node, write: ${imports.join('; ')}; cluster(start, { replace: { ${entries.join(', ')} } })`
 }
