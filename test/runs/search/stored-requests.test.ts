@@ -8,6 +8,7 @@ import { expect, it } from 'vitest'
 import { decodeRequests } from '../../../src/runs/search/stored-requests.js'
 import { compressResult, decompressResult } from '../../../src/tools/cli/queue/jobs.js'
 import { writeFailure } from '../../../src/tools/files/failure-files.js'
+import { fromHash, toHash } from '../../../src/tools/report/picture/link.js'
 
 class Server {
   served = 0
@@ -35,6 +36,9 @@ it.each([[Buffer.from([1, 2])], [Uint8Array.of(3)], [7n], [NaN], [-Infinity], [[
       parseFailure(readFileSync(file, 'utf8')),
       decompressResult<{ failure: typeof failure }>(compressResult({ failure })).failure,
     ]
+    const subject = { scenario: 'values', seed: 0, plan: failure.plan }
+    const linked = await fromHash(await toHash({ subject, changes: [] }))
+    expect(linked.subject.plan!.operations[0].input).toStrictEqual(request())
     for (const copy of copies) expect(copy.plan.operations[0].input).toStrictEqual(request())
     expect(await replay(copies[1], system)).toMatchObject({ reproduced: true, sameDigest: true })
   },

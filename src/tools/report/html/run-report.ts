@@ -28,6 +28,7 @@ import { renderSuccessesCard } from './successes-card.js'
 import { renderViewsCard } from './views-card.js'
 import { concealData } from '../../../engine/input/secrets/conceal.js'
 import { assertRunResult } from '../../../runs/search/result-arguments.js'
+import { encodeRequests } from '../../../runs/search/stored-requests.js'
 
 /**
  * Returns one screen with the violation, the figure, the steps, the timeline and the inspector of a run. The script of the page fills the
@@ -144,7 +145,7 @@ function renderStudioLink(result: RunResult, studio: string): string {
   const subject = { scenario, seed, parameters, plan, ...(mutant !== undefined && { mutant }) }
   // Without the secret, the studio would show another run.
   if (concealData(subject) !== subject) return ''
-  return `<a id="studio" href="${escapeHtml(studio)}">Change this run in the studio</a>${embedJson('run', { digest, subject, changes: [] })}`
+  return `<a id="studio" href="${escapeHtml(studio)}">Change this run in the studio</a>${embedJson('run', { digest, subject: { ...subject, plan: encodeRequests(plan) }, changes: [] })}`
 }
 
 /** Returns the violations and the reasons why checks are undecided. */

@@ -1,6 +1,7 @@
 import type { Parameters } from '../../../runs/scenario/index.js'
 import type { Plan } from '../../../runs/run/index.js'
 import { upgradeLinkSubject } from '../../../stored/link.js'
+import { decodeRequests, encodeRequests } from '../../../runs/search/stored-requests.js'
 
 /** A module with the files that it imports, each with the positions of its own imports. */
 export interface ScenarioOrigin {
@@ -52,10 +53,19 @@ const MAX_LENGTH_WITH_PLAN = 16_000
  * @param plan - the plan that the seed has given. With it, the link shows the same run in later versions
  */
 export async function toHash(shared: Omit<SharedRun, 'format'>, plan?: Plan): Promise<string> {
-  const link = { format: LINK_FORMAT_VERSION, ...shared }
-  const withPlan = plan && (await encodeForUrl({ ...link, subject: { plan, ...shared.subject } }))
+  const link = {
+    format: LINK_FORMAT_VERSION,
+    ...shared,
+    subject: convertPlan(shared.subject, encodeRequests),
+  }
+  const withPlan =
+    plan && (await encodeForUrl({ ...link, subject: { plan: encodeRequests(plan), ...link.subject } }))
   return withPlan !== undefined && withPlan.length <= MAX_LENGTH_WITH_PLAN ? withPlan : encodeForUrl(link)
 }
+
+/** A malformed plan stays as it is, so that the run can name its mistake. */
+const convertPlan = <S extends { readonly plan?: Plan }>(subject: S, convert: (plan: Plan) => Plan): S =>
+  Array.isArray(subject.plan?.operations) ? { ...subject, plan: convert(subject.plan) } : subject
 
 /** Encodes JSON data as a compressed base64url string. */
 export async function encodeForUrl(data: object): Promise<string> {
@@ -79,7 +89,7 @@ export async function fromHash<Change>(hash: string): Promise<SharedRun<Change>>
     )
   if (typeof subject?.scenario !== 'string' || !Number.isSafeInteger(subject.seed) || !Array.isArray(changes))
     throw new Error('This link names no scenario and seed.')
-  return { ...shared, subject: upgradeLinkSubject(subject, format) }
+  return { ...shared, subject: convertPlan(upgradeLinkSubject(subject, format), decodeRequests) }
 }
 
 /** @throws (rejects) Error if the text is not from `encodeForUrl` */
