@@ -30,7 +30,7 @@ export async function electionSection(): Promise<Section> {
       `With timeouts of exactly 150 ms the paper has elections of over 10 s; here ${equal.filter((ms) => ms > 10_000).length} of ${equal.length} took longer than that.`,
       broadcastText,
       await broadcastTable(),
-      '![Election times as cumulative distributions](election-times.svg)',
+      '![Election times as cumulative distributions](../../docs/pictures/election-times.svg)',
     ].join('\n\n'),
     pictures: {
       'election-times.svg': cdfPlot(

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { format } from 'oxfmt'
 import { abdSection } from './abd.js'
 import { balancerSection } from './balancer.js'
@@ -31,70 +31,55 @@ import { waitSection } from './wait.js'
 import { zookeeperSection } from './zookeeper.js'
 import { zabSection } from './zab.js'
 
-/** The sections of the page. Each compares published figures or formulas with the results of the protocols in this package. */
-const sections: readonly (() => Promise<Section>)[] = [
-  electionSection,
-  commandSection,
-  zabSection,
-  chainSection,
-  abdSection,
-  pbsSection,
-  ringSection,
-  gossipSection,
-  lockSection,
-  zookeeperSection,
-  queueLogSection,
-  waitSection,
-  failureSection,
-  queueSection,
-  retrySection,
-  balancerSection,
-  cacheSection,
-  commitSection,
-  outboxSection,
-  checkBackSection,
-  orchestratorSection,
-  limitsSection,
-  meshSection,
-  replicaSetSection,
-  deploymentSection,
-  streamSection,
-  byzantineSection,
-  proofOfWorkSection,
-  fileSystemSection,
-]
+/** The sections of each page, by the folder of its protocol. Each compares published figures or formulas with the results of simulations. */
+const pages: Readonly<Record<string, readonly (() => Promise<Section>)[]>> = {
+  raft: [electionSection],
+  'replicated-log': [commandSection],
+  zab: [zabSection],
+  'chain-replication': [chainSection],
+  'abd-register': [abdSection],
+  'quorum-store': [pbsSection, ringSection],
+  gossip: [gossipSection],
+  locks: [lockSection],
+  zookeeper: [zookeeperSection],
+  'partitioned-log': [queueLogSection],
+  'commit-wait': [waitSection],
+  'failure-detection': [failureSection],
+  service: [queueSection],
+  retry: [retrySection],
+  'load-balancer': [balancerSection],
+  cache: [cacheSection],
+  'atomic-commit': [commitSection],
+  outbox: [outboxSection, checkBackSection],
+  orchestrator: [orchestratorSection, limitsSection, deploymentSection],
+  mesh: [meshSection],
+  'replica-set': [replicaSetSection],
+  stream: [streamSection],
+  byzantine: [byzantineSection],
+  'proof-of-work': [proofOfWorkSection],
+  'file-system': [fileSystemSection],
+}
 
-const PAGE = 'bench/measured/validation.md'
-
-const head = `# Validation: all tables
-
-\`npm run bench -- validate\` runs the protocols of this package, compares the results with published figures and formulas, and writes this page. The seeds are
-fixed, so the page is the same on every machine.
-`
-
-const nameOf = ({ name }: () => unknown): string => name.replace(/Section$/, '')
-/** The sections to measure again. Default: all. The others keep their text. */
+/** The pages to measure again. Default: all. */
 const asked = process.argv.slice(2)
-const names = sections.map(nameOf)
-const unknown = asked.find((name) => !names.includes(name))
+const folders = Object.keys(pages)
+const unknown = asked.find((name) => !folders.includes(name))
 if (unknown !== undefined) {
-  process.stderr.write(`validate: "${unknown}" is not a section; they are ${names.join(', ')}\n`)
+  process.stderr.write(`validate: "${unknown}" has no page. Use one of: ${folders.join(', ')}\n`)
   process.exit(2)
 }
 
-const kept =
-  asked.length === 0
-    ? []
-    : readFileSync(PAGE, 'utf8')
-        .split(/^(?=## )/m)
-        .slice(1)
-/** The text of each section, by its heading. */
-const parts = new Map(kept.map((text) => [text.slice(0, text.indexOf('\n')), text]))
-for (const section of sections.filter((one) => asked.length === 0 || asked.includes(nameOf(one)))) {
-  const { title, body, pictures = {} } = await section()
-  parts.set(`## ${title}`, `## ${title}\n\n${body}\n`)
-  for (const [name, picture] of Object.entries(pictures)) writeFileSync(`bench/measured/${name}`, picture)
-  process.stderr.write(`${title}: done\n`)
+for (const folder of asked.length === 0 ? folders : asked) {
+  const parts = [
+    `# Validation of \`${folder}\``,
+    `\`npm run bench -- validate ${folder}\` compares the protocol with published figures and formulas, and writes this page. [Its seeds are fixed](../../docs/explanations/validation.md).`,
+  ]
+  for (const section of pages[folder]) {
+    const { title, body, pictures = {} } = await section()
+    parts.push(`## ${title}`, body)
+    for (const [name, picture] of Object.entries(pictures)) writeFileSync(`docs/pictures/${name}`, picture)
+  }
+  const page = `protocols/${folder}/validation.md`
+  writeFileSync(page, (await format(page, parts.join('\n\n'))).code)
+  process.stderr.write(`written: ${page}\n`)
 }
-writeFileSync(PAGE, (await format(PAGE, [head, ...parts.values()].join('\n'))).code)
-process.stderr.write(`written: ${PAGE}\n`)

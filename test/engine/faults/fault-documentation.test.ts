@@ -4,11 +4,13 @@ import { faultKinds } from '../../../src/engine/faults/fault.js'
 import { root } from '../../../scripts/entries.mjs'
 import { listFieldNames } from '../../../src/engine/faults/validate.js'
 
-/** Fields that the page explains once for all faults, or for a family. */
+/** Fields that the pages explain once for all faults, or for a family. */
 const shared = ['fault', 'at', 'until', 'from', 'to', 'node']
-const lines = readFileSync(`${root}/docs/reference/faults.md`, 'utf8').split('\n')
+const lines = ['faults', 'incidents'].flatMap((page) =>
+  readFileSync(`${root}/docs/reference/${page}.md`, 'utf8').split('\n'),
+)
 
-it.each(faultKinds)('docs/reference/faults.md documents the fault "%s" with all of its fields', (kind) => {
+it.each(faultKinds)('the reference documents the fault "%s" with all of its fields', (kind) => {
   const row = lines.find((line) => line.startsWith(`| \`${kind}\` |`)) ?? ''
   for (const field of listFieldNames(kind).filter((name) => !shared.includes(name)))
     expect(row).toContain(`\`${field}\``)
