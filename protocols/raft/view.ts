@@ -59,7 +59,7 @@ function formatEntry({ command, configuration }: LogEntry): string {
 
 export function formatMessageLabel(message: RaftMessage): string | undefined {
   if (message.type === 'clientRequest') return formatCommand(message.command) || undefined
-  if ('result' in message) return message.result === null ? 'ok' : `value ${JSON.stringify(message.result)}`
+  if ('result' in message) return message.result === null ? 'null' : `value ${JSON.stringify(message.result)}`
   if (message.type === 'notLeader') return `ask ${message.leader ?? 'later'}`
   if (!('term' in message)) return undefined
   const term = `term ${message.term}`
