@@ -168,6 +168,24 @@ describe('seedbed run --resume', () => {
     expect(JSON.parse(text(cwd, failures[0].file))).toMatchObject({ digest: line.digest, plan: moved.plan })
   })
 
+  it.concurrent('keeps the bytes and bigints of requests in a journal', async () => {
+    writeFileSync(
+      join(cwd, 'bytes.mjs'),
+      `import { callers, ensure, scenario } from 'seedbed'
+const process = () => ({ isWhole: false, serve({ data, n }) { this.isWhole = Buffer.isBuffer(data) && n === 7n } })
+const clients = callers('n1', { count: 1, requests: 1, request: () => ({ data: Buffer.from([1, 2]), n: 7n }) })
+export default scenario({ name: 'bytes', servers: { count: 1, process }, clients, duration: 100, checks: [ensure('empty', ({ n1 }) => !n1.isWhole)] })`,
+    )
+    const args = ['run', 'bytes.mjs', '--seeds', '1', '--no-shrink', '--resume', 'bytes.journal', '--json']
+    await warm([...args, '--out', 'bytes-before'], cwd)
+    const older = text(cwd, 'bytes.journal').replace(/"release":"[^"]*"/, '"release":"0.1.0"')
+    writeFileSync(join(cwd, 'bytes.journal'), older)
+    const [{ known, failures }] = objects(await warm([...args, '--out', 'bytes-after'], cwd))
+    expect(known).toBe(1)
+    const [replayed] = objects(await warm(['replay', failures[0].file, '--json'], cwd))
+    expect(replayed).toMatchObject({ reproduced: true, sameDigest: true })
+  })
+
   it.concurrent('rejects the journal of another campaign, a corrupt journal and an unrelated file', async () => {
     await run('--seeds', '2', '--resume', 'mine.journal', '--out', 'mine')
     const refused = async (sentence: RegExp, ...args: string[]) => {

@@ -28,6 +28,7 @@ describe('seedbed run --resume with a journal from an earlier release', () => {
     'journal-abd0ec63',
     'journal-684f63f6',
     'journal-be962ecb',
+    'journal-2.0.0',
   ])('skips the seeds recorded in %s, and runs the rest', async (journal) => {
     copyFileSync(join(released, journal), join(cwd, journal))
     const printed = await warm(['run', 'raft-kv', '--seeds', '42', '--resume', journal, '--json'], cwd)

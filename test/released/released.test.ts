@@ -1,8 +1,10 @@
 import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { mutants, scenarios } from 'seedbed/scenarios'
+import { run } from 'seedbed'
+import { mutants, raftStaleReads, scenarios } from 'seedbed/scenarios'
 import { parseFailure, replay } from 'seedbed/search'
+import { fromHash } from '../../src/tools/report/picture/link.js'
 
 const here = (path: string) => new URL(path, import.meta.url)
 const files = (folder: string) => readdirSync(here(folder)).sort()
@@ -15,7 +17,7 @@ it('released: plans.txt has not been written again', () => {
   )
 })
 
-describe('released: failure files, format 1', () => {
+describe('released: failure files', () => {
   it.each(files('failures'))('%s opens, and violates the same check', async (file) => {
     const failure = parseFailure(readFileSync(here(`failures/${file}`), 'utf8'))
     const scenario = scenarios.find(({ name }) => name === failure.scenario)
@@ -23,4 +25,16 @@ describe('released: failure files, format 1', () => {
     expect([scenario?.name, mutant?.name]).toEqual([failure.scenario, failure.mutant])
     expect(await replay(failure, scenario!, mutant)).toMatchObject({ reproduced: true })
   })
+})
+
+it('released: a link of format 8 opens, and violates the same check', async () => {
+  const { subject } = await fromHash(readFileSync(here('link-2.0.0'), 'utf8').trim())
+  const mutant = mutants.find(({ name }) => name === subject.mutant)!
+  const { violations } = await run(raftStaleReads, {
+    seed: subject.seed,
+    plan: subject.plan!,
+    parameters: subject.parameters!,
+    mutant,
+  })
+  expect(violations.map(({ check }) => check)).toEqual(['linearizable'])
 })
