@@ -50,7 +50,7 @@ export async function runSystems(only, values) {
   for (const [system, { files, server }] of Object.entries(systems)) {
     campaign(system, 'nemesis()', ['run', SERVICES, '--set', `system=${system}`])
     const paths = files.map((file) => fromRoot(`test/hosting/node/programs/correct/${file}`))
-    const flags = [...(server ? ['--with', server] : []), ...(system === 'fails-fast' ? ['--may-fail'] : [])]
+    const flags = [...(server ? ['--with', server] : []), ...(system === 'fails-fast' ? ['--may-exit'] : [])]
     campaign(system, 'seedbed node', ['node', ...paths, ...flags])
   }
 }

@@ -45,7 +45,7 @@ export default scenario({
       {
         env: { AMQP_URL: 'amqp://rabbitmq', ACK: ack, METHOD: method, QUEUE_TYPE: queue, CONFIRMS: confirms },
         // The programs exit when they lose their connection.
-        mayFail: true,
+        mayExit: true,
       },
     ),
     clients: callers(place, { count: 2, requests: 10, request: ({ client, n }) => `${client}-${n}` }),

@@ -38,7 +38,7 @@ export default scenario({
     return {
       servers: programs(
         { ...own, ...(server && { [server]: { postgres, redis }[server]() }) },
-        { env, mayFail: files.includes('fails-fast.mjs') },
+        { env, mayExit: files.includes('fails-fast.mjs') },
       ),
       clients: visitors([`http://${hostOf(files[0])}:3000/`], { mustSucceed: true }),
       faults: nemesis(),

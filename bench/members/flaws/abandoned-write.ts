@@ -81,7 +81,7 @@ export const abandoned: FaultFlaw = {
     parameters: { fixed: false },
     build: ({ fixed }) => ({
       servers: cluster((member) => startReplica(member, fixed), {
-        mayFail: true,
+        mayExit: true,
         view: ({ replica, log }) => ({ role: replica.role, stored: log.entries.length }),
       }),
       clients: callers(memberClient({ at: 'leader' }), {

@@ -149,7 +149,7 @@ function createScenario(name: string, open: (fixed: boolean) => Store | Promise<
     name,
     parameters: { fixed: false },
     build: ({ fixed }) => ({
-      servers: cluster(() => start(fixed), { count: 1, mayFail: true }),
+      servers: cluster(() => start(fixed), { count: 1, mayExit: true }),
       clients: callers(memberClient(), { workload }),
       faultModel: { survives: SURVIVES },
       faults: nemesis(),

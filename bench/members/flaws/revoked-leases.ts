@@ -94,7 +94,7 @@ export const revoked: FaultFlaw = {
     parameters: { fixed: false },
     build: ({ fixed }) => ({
       servers: cluster((member) => startLessor(member, fixed), {
-        mayFail: true,
+        mayExit: true,
         beside: createElector(),
         view: ({ getView }) => getView(),
       }),

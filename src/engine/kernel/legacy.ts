@@ -23,7 +23,7 @@ export const LEGACY_SWITCHES = [
   'stories-ignore-faults',
   // A response with a status from 500 on counts as a recovery.
   'errors-count-as-recovery',
-  // A program may exit with a non-zero status, even without `mayFail`.
+  // A program may exit with a non-zero status, even without `mayExit`.
   'exits-allowed',
   // A run continues despite mistakes in the setup of a cluster, such as a `memberClient` without `at`.
   'lenient-setup',

@@ -18,7 +18,7 @@ export class ExitWatch {
 
   constructor(
     private readonly env: HostEnv,
-    private readonly mayFail: boolean,
+    private readonly mayExit: boolean,
   ) {}
 
   /** Records that seedbed has sent SIGTERM. */
@@ -34,12 +34,12 @@ export class ExitWatch {
   /** Returns the error of the violation, if the exit is one. */
   report(reason: string): Error | undefined {
     if (!NON_ZERO_EXIT.test(reason) || (this.isStopping && SIGTERM_EXITS.includes(reason))) return undefined
-    if (this.mayFail || this.env.legacy.has('exits-allowed')) return undefined
+    if (this.mayExit || this.env.legacy.has('exits-allowed')) return undefined
     const error = Object.assign(this.origin ?? captureStack(0), { name: 'ExitError', message: reason })
     // The stack is formatted on its first read, which must happen while the program's source maps apply.
     outsideHandlers(() => error.stack)
     SetupFindings.of(this.env).errorHint ??=
-      'if it exits by design, set mayFail: true in its options, or use seedbed node --may-fail'
+      'if it exits by design, set mayExit: true in its options, or use seedbed node --may-exit'
     return error
   }
 }

@@ -16,10 +16,9 @@ export interface ProgramOptions {
   readonly files?: Readonly<Record<string, string | Uint8Array>>
   /** The time after which a supervisor restarts the program when it has ended with any exit code, ms; Infinity for a job that runs once. Default: 1000. */
   readonly restartAfter?: number
-  /**
-   * Whether an uncaught error or a non-zero exit may end the program, provided that it is restarted. Default: false, both violate
-   * `no-uncaught-errors`.
-   */
+  /** Whether the program may end itself with a non-zero status, as a service does that relies on a restart. Default: false, which violates `no-uncaught-errors`. */
+  readonly mayExit?: boolean
+  /** Whether an uncaught error may end the program too, provided that it is restarted. This hides bugs, so prefer `mayExit`. Default: false. */
   readonly mayFail?: boolean
   /**
    * Whether other nodes can connect to a server that listens only at `localhost` or 127.0.0.1: `private` refuses them, as real machines do; `reachable` is

@@ -88,7 +88,7 @@ export class Program implements ProgramMachine, HostHooks, ClientProcess, Hosted
     this.#record = RecordOfProgram.of(env, options, () =>
       [stdout, stderr].flatMap(({ rest }) => (rest === '' ? [] : portable(rest))),
     )
-    this.#record.exitWatch = new ExitWatch(env, options.mayFail === true)
+    this.#record.exitWatch = new ExitWatch(env, this.#record.mayExit)
     this.#udp = new Udp(effects, this.#addresses, localhost, this.#record.unknownHosts)
     this.#census = new CensusOfProgram(this.#tcp, this.#udp, timers)
     this.#runtime = options.runtime(this, options)

@@ -7,6 +7,7 @@ import { excerptOf } from './excerpt.js'
 interface Recorded {
   readonly file?: string | undefined
   readonly sharesModules?: boolean | undefined
+  readonly mayExit?: boolean | undefined
   readonly mayFail?: boolean | undefined
 }
 
@@ -29,6 +30,7 @@ const KEPT = 500
 /** Collects the facts about a program that the smoke test needs. All incarnations on a node share it. */
 export class RecordOfProgram implements ProgramRecord {
   readonly isFile: boolean
+  readonly mayExit: boolean
   readonly mayFail: boolean
   readonly ports = new Set<number>()
   readonly httpPorts = new Set<number>()
@@ -45,10 +47,11 @@ export class RecordOfProgram implements ProgramRecord {
   /** Returns the text that the latest incarnation has written without a line break after it. */
   private unfinished: () => readonly string[] = () => []
 
-  private constructor({ file, sharesModules = false, mayFail = false }: Recorded) {
+  private constructor({ file, sharesModules = false, mayExit, mayFail }: Recorded) {
     // A function of the test is a program of the user too, unlike a stub.
     this.isFile = file !== undefined || sharesModules
-    this.mayFail = mayFail
+    this.mayFail = mayFail === true
+    this.mayExit = mayExit === true || this.mayFail
   }
 
   /** Returns the record of a node for its next incarnation. */

@@ -22,6 +22,7 @@ export const optionsOfPrograms: Record<keyof ProgramOptions, true> = {
   valuesFrom: true,
   files: true,
   restartAfter: true,
+  mayExit: true,
   mayFail: true,
   localhost: true,
   forward: true,

@@ -5,7 +5,7 @@ export const rejectUnknownOptions: typeof rejectUnknownFields = (place, given, k
   if ('failOnExit' in Object(given))
     throw new InputError(
       `${place}.failOnExit`,
-      'is now the default. Remove it; only mayFail: true allows a non-zero exit',
+      'is now the default. Remove it; mayExit: true allows a non-zero exit',
     )
   rejectUnknownFields(place, given, known)
 }

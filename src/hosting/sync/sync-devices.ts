@@ -13,8 +13,11 @@ import { changesOf, outages } from './schedule.js'
 import { trafficEnds } from './traffic-ends.js'
 import { rejectUnknownOptions } from '../programs/unknown-options.js'
 
-/** Options of `syncDevices`. `env`, `files`, `replace` and `mayFail` apply to a module, as in `programs`. @public */
-export interface SyncDevicesOptions extends Pick<ProgramOptions, 'env' | 'files' | 'replace' | 'mayFail'> {
+/** Options of `syncDevices`. `env`, `files`, `replace`, `mayExit` and `mayFail` apply to a module, as in `programs`. @public */
+export interface SyncDevicesOptions extends Pick<
+  ProgramOptions,
+  'env' | 'files' | 'replace' | 'mayExit' | 'mayFail'
+> {
   /** The number of devices, at least 2. Default: 3. */
   readonly count?: number
   /** The number of changes of each device. Default: 8. */
@@ -39,6 +42,7 @@ const known: Record<keyof SyncDevicesOptions, true> = {
   env: true,
   files: true,
   replace: true,
+  mayExit: true,
   mayFail: true,
 }
 

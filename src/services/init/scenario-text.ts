@@ -28,7 +28,7 @@ export interface Declared extends Omit<SetUpProgram, 'isDisabled' | 'isOptional'
   readonly valuesFrom?: Files
   readonly files?: Env
   readonly forward?: System['forward']
-  readonly mayFail?: boolean
+  readonly mayExit?: boolean
   readonly setUp?: readonly SetUpProgram[]
 }
 

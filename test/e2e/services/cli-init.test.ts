@@ -65,7 +65,7 @@ it('writes a scenario with a request that does work, and overwrites nothing', as
 })
 
 describe('seedbed init', () => {
-  it('lets only a program fail that exits until it can start', async () => {
+  it('allows exits only for a program that exits until it can start', async () => {
     const cwd = project({
       'compose.yaml': 'services: {}\n',
       'late.cjs': `const fs = require('node:fs')
@@ -76,7 +76,7 @@ require('node:http').createServer((_, response) => response.end()).listen(80)`,
     const { code, stdout } = await warm(['init', 'late.cjs', 'calm.cjs'], cwd)
     expect(code, stdout).toBe(0)
     expect(readFileSync(join(cwd, 'shop.scenario.mjs'), 'utf8')).toMatch(
-      /late: \{[^]*mayFail: true[^]*calm: (?![^]*mayFail)/,
+      /late: \{[^]*mayExit: true[^]*calm: (?![^]*mayExit)/,
     )
   })
 

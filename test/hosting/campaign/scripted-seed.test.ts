@@ -17,7 +17,7 @@ it.each([
         file: '../node/programs/expects-reset.cjs',
         env: { BROKEN },
         restartAfter: Infinity,
-        mayFail: true,
+        mayExit: true,
       },
     }),
     ...{ faults: [at(500).fault('reset-connections', { node: 'app' })], duration: 1000, checks: [] },

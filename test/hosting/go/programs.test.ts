@@ -189,9 +189,14 @@ describe.skipIf(!hasGo)('a Go program', { timeout: COLD }, () => {
     ])
   })
 
+  it('fails with a panic although it may exit', async () => {
+    const { violations } = await output(programs({ probe: probe('panic', { mayExit: true }) }))
+    expect(violations).toMatchObject([{ check: 'no-uncaught-errors' }])
+  })
+
   it('may exit with the code of a panic, and is restarted', async () => {
     const { verdict, trace } = await output(
-      programs({ probe: probe('exit', { restartAfter: seconds(2500), mayFail: true }) }),
+      programs({ probe: probe('exit', { restartAfter: seconds(2500), mayExit: true }) }),
     )
     expect(verdict).toBe('pass')
     expect([...trace!].filter(({ kind }) => kind === 'note').map(({ payload }) => payload)).toMatchObject(

@@ -18,7 +18,7 @@ describe('a non-zero exit', () => {
   it('fails the campaign, and names the option that allows it', async () => {
     const { verdict, result } = await judge(cluster(exitOnce), {}, { from: 104 })
     expect(verdict).toBe('fail')
-    expect(result.failures[0].violations[0].message).toMatch(/code 1 at exits.test.js:\d+\n.*mayFail: true/)
+    expect(result.failures[0].violations[0].message).toMatch(/code 1 at exits.test.js:\d+\n.*mayExit: true/)
   })
 
   it.each([
@@ -30,12 +30,22 @@ describe('a non-zero exit', () => {
     expect(violations).toMatchObject([{ check: 'no-uncaught-errors', place: `exiting.mjs:${line}` }])
   })
 
-  it('is allowed by mayFail', async () => {
+  it.each(['mayExit', 'mayFail'])('is allowed by %s', async (option) => {
     for (const servers of [
-      cluster(exitOnce, { mayFail: true }),
-      programs({ job: './fixtures/exiting-once.mjs' }, { mayFail: true }),
+      cluster(exitOnce, { [option]: true }),
+      programs({ job: './fixtures/exiting-once.mjs' }, { [option]: true }),
     ])
       expect(await judge(servers)).toMatchObject({ verdict: 'pass' })
+  })
+
+  it.each([
+    ['an exception', () => setTimeout(() => null.field, 10)],
+    ['a rejection', () => void Promise.reject(new Error('lost connection'))],
+  ])('with mayExit does not excuse %s after the restart', async (_, bug) => {
+    const start = (member) => void (member.store.get('exited') ? bug() : exitOnce(member))
+    const { violations } = await ran(cluster(start, { mayExit: true }), { duration: 3000 })
+    expect(violations).toMatchObject([{ check: 'no-uncaught-errors' }])
+    expect(violations[0].message).not.toContain('ExitError')
   })
 
   it('has no option failOnExit, and the error says what to do', () => {
@@ -77,7 +87,7 @@ describe('a non-zero exit', () => {
 })
 
 describe('a device in a module', () => {
-  const runDevices = (IN, WAY) =>
+  const runDevices = (IN, WAY, options) =>
     ran(
       { count: 1, process: () => ({}) },
       syncDevices(FILE, {
@@ -87,6 +97,7 @@ describe('a device in a module', () => {
         duration: 2000,
         within: 5000,
         idleRate: 0,
+        ...options,
       }),
     )
 
@@ -98,6 +109,12 @@ describe('a device in a module', () => {
 
   it.each(['offline', 'fetch'])('may reject a change with an expected error: %s', async (way) => {
     expect((await runDevices('change', way)).violations).toEqual([])
+  })
+
+  it('may exit with mayExit, but not throw', async () => {
+    const places = async (way) =>
+      (await runDevices('change', way, { mayExit: true })).violations.map(({ place }) => place)
+    expect([await places('exit'), await places('bug')]).toEqual([[], ['exiting.mjs:6']])
   })
 
   it('fails the run by a non-zero exit', async () => {

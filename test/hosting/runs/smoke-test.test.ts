@@ -113,14 +113,14 @@ describe('the smoke test', () => {
     ],
     [
       'an exit at the start, after text without a line break',
-      system({ app: moody({ says: ['starting\n', 'API_KEY is missing'], exits: 1 }, { mayFail: true }) }),
+      system({ app: moody({ says: ['starting\n', 'API_KEY is missing'], exits: 1 }, { mayExit: true }) }),
       'fail',
       'app does not start, even without faults: it ended 10 times',
       '  API_KEY is missing',
     ],
     [
       'a job that fails once',
-      system({ app, job: moody({ exits: 2 }, { restartAfter: Infinity, mayFail: true }) }),
+      system({ app, job: moody({ exits: 2 }, { restartAfter: Infinity, mayExit: true }) }),
       'fail',
       'job does not start, even without faults: it ended with: exit with code 2',
     ],
@@ -197,7 +197,7 @@ describe('the smoke test', () => {
     [
       'restarts until another program is up',
       system({
-        app: moody({ port: 80, needs: { host: 'db', port: 80 } }, { mayFail: true }),
+        app: moody({ port: 80, needs: { host: 'db', port: 80 } }, { mayExit: true }),
         db: moody({ port: 80, listensAt: 15_000 }),
       }),
     ],
@@ -220,7 +220,7 @@ describe('the smoke test', () => {
     [
       'an optional program',
       system(
-        { app, audit: moody({ exits: 1 }, { mayFail: true }) },
+        { app, audit: moody({ exits: 1 }, { mayExit: true }) },
         { checks: [smokeTest({ optional: ['audit'] })] },
       ),
     ],
@@ -234,12 +234,12 @@ describe('the smoke test', () => {
     if (warning !== undefined) expect(warnings.join('\n')).toContain(warning)
   })
 
-  it('ends a campaign at the first exit without mayFail, and shows the last output', async () => {
+  it('ends a campaign at the first exit without mayExit, and shows the last output', async () => {
     expect(await smoked(system({ app: moody({ says: ['API_KEY is missing'], exits: 1 }) }))).toMatchObject({
       endsCampaign: true,
       failsAtStart: true,
       message: expect.stringMatching(
-        /app threw ExitError: exit with code 1.* {2}API_KEY is missing.*mayFail/s,
+        /app threw ExitError: exit with code 1.* {2}API_KEY is missing.*mayExit/s,
       ),
     })
   })

@@ -12,7 +12,7 @@ export default scenario({
   build: ({ database }) => ({
     servers: programs(
       { mails: './mails.js', db: database === 'redis' ? redis() : postgres() },
-      { env: { DATABASE: database }, mayFail: true },
+      { env: { DATABASE: database }, mayExit: true },
     ),
     clients: visitors(['http://mails:3000/{id}'], { requests: 5 }),
     faults: nemesis({ only: ['reset-connections'], nodes: ['db'] }),

@@ -6,7 +6,7 @@ import { postgres } from 'seedbed/postgres'
 /** While the database is down, mails wait. The worker must not end. */
 export default scenario({
   name: 'graphile-worker',
-  servers: programs({ worker: './worker.js', db: postgres() }, { mayFail: true }),
+  servers: programs({ worker: './worker.js', db: postgres() }, { mayExit: true }),
   clients: visitors(['http://worker:3000/{id}'], { requests: 20 }),
   faults: nemesis({ only: ['exit'], nodes: ['db'] }),
   faultModel: onlyFaults('exit'),

@@ -77,8 +77,8 @@ export interface ProgramRecord {
   readonly delays: ReadonlySet<number>
   /** The number of its timers with each delay in ms that could be the time limit of a request. */
   readonly timeLimits: ReadonlyMap<number, number>
-  /** Whether its options allow it to end with an error. */
-  readonly mayFail: boolean
+  /** Whether its options allow it to end with a non-zero status. */
+  readonly mayExit: boolean
   /** The ports at which it has listened. */
   readonly ports: ReadonlySet<number>
   /** Those among them that belong to HTTP servers. */

@@ -178,7 +178,7 @@ export class SmokeTest {
 
   private notStarted(node: SimNode): SmokeProblem | undefined {
     const ends = this.ends.get(node)
-    if (ends?.failed !== true || (recordOf(node)!.mayFail && this.hasAnswered(node))) return undefined
+    if (ends?.failed !== true || (recordOf(node)!.mayExit && this.hasAnswered(node))) return undefined
     // A program may try to connect for a long time before it gives up again.
     const isStuck = this.connections.isIsolated(node) && this.obstacles.missedBy(node).length > 0
     if (node.up && this.now - ends.at >= UP && !isStuck) return undefined

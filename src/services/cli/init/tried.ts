@@ -164,7 +164,7 @@ function draftOf(project: Project, start: Survey, found: FoundFlow | undefined):
       : []
   // Such a program relies on its supervisor, for example to wait for another one.
   const restarted = start.restarted.map(
-    (name) => [name, { ...project.programs[name], mayFail: true }] as const,
+    (name) => [name, { ...project.programs[name], mayExit: true }] as const,
   )
   return {
     ...project,

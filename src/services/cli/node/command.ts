@@ -64,7 +64,7 @@ export function nodeCommand(done: (exit: Exit) => void): Command {
       'programs that need not do any work and hosts that need not exist, separated by commas',
       collect,
     )
-    .option('--may-fail', 'let programs end with an uncaught error or a non-zero status, and restart them')
+    .option('--may-exit', 'let programs end themselves with a non-zero status, and restart them')
     .option('--untested <entry>', 'an intended gap, as code:subject; may be given several times', collect)
     .option(
       '--with <servers>',

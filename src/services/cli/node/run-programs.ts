@@ -92,7 +92,7 @@ export async function runPrograms(given: readonly string[], options: NodeArgumen
   assertWritableFolder(out, '--out')
   const own = Object.entries(files).map(
     ([name, one]) =>
-      [name, { ...one, ...folderFor(one.file), ...(options.mayFail && { mayFail: true }) }] as const,
+      [name, { ...one, ...folderFor(one.file), ...(options.mayExit && { mayExit: true }) }] as const,
   )
   const system = { programs: Object.fromEntries(own), companions, env, forward: forwardTo(companions) }
   const servers = serversOf(system)
@@ -214,7 +214,7 @@ export interface NodeArguments extends CampaignSettings {
   readonly header?: readonly string[]
   readonly expect?: readonly string[]
   readonly optional?: readonly string[]
-  readonly mayFail?: boolean
+  readonly mayExit?: boolean
   readonly untested?: readonly string[]
   readonly with?: readonly string[]
   /** ms. */

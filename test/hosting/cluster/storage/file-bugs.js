@@ -122,7 +122,6 @@ function open(store, bug) {
       set(changes)
     } catch (error) {
       if (error.code !== 'ENOSPC' || bug === 'goes-on-after-error') throw error
-      // Another status would need `mayFail`, which also allows the errors of the bugs.
       process.exit(0)
     }
   }
