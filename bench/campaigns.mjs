@@ -42,7 +42,7 @@ function command(project, file, name) {
 
 /** @param {string} project @param {string} file @param {string} name */
 function simTest(project, file, name) {
-  const test = `import { simTest } from 'seedbed/vitest'\nimport flawed from './${file}'\nsimTest(flawed, { seeds: 'auto', parameters: { bug: '${name}' } })`
+  const test = `import { simTest } from 'seedbed/vitest'\nimport flawed from './${file}'\nsimTest(flawed, { parameters: { bug: '${name}' } })`
   writeFileSync(join(project, `test-${name}.test.ts`), test)
   const { stderr, ...times } = timed(project, 'node_modules/vitest/vitest.mjs', 'run', `test-${name}.test.ts`)
   for (const warning of stderr.match(/^seedbed: .*/gm) ?? []) console.error(warning)
@@ -70,7 +70,7 @@ const flaws = await flawsIn(own)
 /** @typedef {{ wall: number, cpu: number, seed?: number | string | undefined }} Measured */
 /** @param {Measured | undefined} one */
 const cell = (one) => (one ? `${one.seed ?? 'none'} · ${one.wall.toFixed(1)} · ${one.cpu.toFixed(1)}` : '')
-/** @type {Partial<Record<'before' | 'now' | 'test', Measured>>[]} */
+/** @type {Partial<Record<'before' | 'now', Measured>>[]} */
 const rows = []
 console.log(
   '| flaw | other command: seed · wall s · CPU s | command | simTest | fast-check: runs, of at most |\n|---|---|---|---|---|',
@@ -82,17 +82,15 @@ for (const { name, file } of flaws.filter(({ name }) => values.only?.includes(na
   const most = estimateDefaultSeeds(now)
   const drawn = values.skip?.includes('fast-check') ? '' : `${fastCheck(own, file, name, most)}, of ${most}`
   console.log(`| ${name} | ${cell(before)} | ${cell(now)} | ${cell(test)} | ${drawn} |`)
-  if (now.seed !== undefined) rows.push({ before, now, test })
+  if (now.seed !== undefined) rows.push({ before, now })
 }
 
-/** @param {'before' | 'now' | 'test'} column @param {'wall' | 'cpu'} time */
+/** @param {'before' | 'now'} column @param {'wall' | 'cpu'} time */
 const sum = (column, time) => rows.reduce((all, row) => all + (row[column]?.[time] ?? NaN), 0)
 console.log(`\nSums of the ${rows.length} flaws that the command finds:`)
 for (const time of /** @type {const} */ (['wall', 'cpu'])) {
-  const ratios = {
-    'command / other command': sum('now', time) / sum('before', time),
-    'simTest / command': sum('test', time) / sum('now', time),
-  }
-  for (const [name, ratio] of Object.entries(ratios))
-    if (ratio > 0) console.log(`- ${time}, ${name}: ${ratio.toFixed(2)}`)
+  const ratio = other
+    ? `, ${(sum('now', time) / sum('before', time)).toFixed(2)} times the other command`
+    : ''
+  console.log(`- ${time}: ${sum('now', time).toFixed(1)} s${ratio}`)
 }
