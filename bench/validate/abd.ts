@@ -84,6 +84,7 @@ function writeAndTwoReads(server: typeof AbdRegister = Stateright) {
         operations: [[{ f: 'write', value: 'A' }], [{ f: 'read' }, { f: 'read' }]],
         pace: 'at once',
       },
+      budgets: { timers: { resend: 0 } },
       properties: [linearizableWorld(register())],
     }),
   )
