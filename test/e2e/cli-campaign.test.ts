@@ -168,7 +168,7 @@ describe('seedbed run --resume', () => {
     expect(JSON.parse(text(cwd, failures[0].file))).toMatchObject({ digest: line.digest, plan: moved.plan })
   })
 
-  it.concurrent('keeps the bytes and bigints of requests in a journal', async () => {
+  it('keeps the bytes and bigints of requests in a journal', async () => {
     writeFileSync(
       join(cwd, 'bytes.mjs'),
       `import { callers, ensure, scenario } from 'seedbed'

@@ -9,6 +9,8 @@ import { kv } from 'seedbed/check'
 import { cluster, memberClient } from 'seedbed/node'
 import { electionSafety, leaderCompleteness, logMatching } from 'seedbed/protocols/raft'
 import { seedRunner } from 'seedbed/search'
+// An earlier test of the same worker may have loaded it. This import makes that case the usual one.
+import 'seedbed/real'
 
 // Each machine has a server and a client. ACCIDENT names what happens besides crashes and partitions:
 //   rot      a digit in the journal of n1 changes before each restart
@@ -59,7 +61,7 @@ export async function execute(input) {
   throw new Error(output)
 }`
 
-const [{ text: bundle }] = buildSync({
+const [{ text }] = buildSync({
   stdin: { contents, resolveDir: '.' },
   bundle: true,
   platform: 'node',
@@ -67,6 +69,8 @@ const [{ text: bundle }] = buildSync({
   conditions: ['require'],
   tsconfig: 'tsconfig.json',
 }).outputFiles
+// Programs share the globals of the test, but each simulated machine needs its own list of locked folders.
+const bundle = text.replace('seedbed.locks', 'simulated.locks')
 const folder = mkdtempSync(join(tmpdir(), 'real-hosted-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
