@@ -1,3 +1,5 @@
+import { shareAcrossCopies } from '../input/copies.js'
+
 /** A message of a protocol above TCP, and its position in the bytes that one side of a connection has sent. @public */
 export interface DecodedMessage {
   /** The data that `text` ends with, if it is not JSON there. @internal */
@@ -89,10 +91,8 @@ export interface Http2Format extends MessageFormat {
   counter(observer: Http2RequestObserver): Http2RequestTracker
 }
 
-/** Holds the HTTP/2 decoder, which only runs with Node.js programs need to load. It is global, because this module may be loaded twice. */
-const http2Registry = ((globalThis as unknown as Record<symbol, { format?: Http2Format } | undefined>)[
-  Symbol.for('seedbed.http2-format')
-] ??= {})
+/** Holds the HTTP/2 decoder, which only runs with Node.js programs need to load. */
+const http2Registry = shareAcrossCopies<{ format?: Http2Format }>('http2-format', {})
 
 export function registerHttp2(format: Http2Format): void {
   http2Registry.format = format

@@ -7,6 +7,7 @@ import realProcess from 'node:process'
 import { Console } from 'node:console'
 import { PassThrough, Writable } from 'node:stream'
 import { refusing, unreviewedOf } from './stand-ins/unreviewed.js'
+import { isNameable } from '../../engine/kernel/guard/test-globals.js'
 import { valueOnMachine } from '../../tools/system/paths.js'
 import { LINUX } from '../machine/linux.js'
 import { declareVariable } from '../../engine/input/secrets/variables.js'
@@ -85,7 +86,8 @@ export function processOf(options: ProcessOptions): NodeJS.Process {
     enumerable: true,
   })
   // Node, the parent process or a package of the host may have added these.
-  for (const key of unreviewedOf('process', realProcess))
+  const symbols = Object.getOwnPropertySymbols(realProcess).filter(isNameable)
+  for (const key of [...unreviewedOf('process', realProcess), ...symbols])
     if (!Object.hasOwn(process, key))
       Object.defineProperty(process, key, { value: instead(key), writable: true, configurable: true })
   for (const key of Object.keys(realProcess)) if (!Object.hasOwn(process, key)) inherit(process, key)
@@ -94,10 +96,10 @@ export function processOf(options: ProcessOptions): NodeJS.Process {
 }
 
 /** Returns what programs get for an unknown property of the real `process`: a function is refused, and any other value is hidden. */
-function instead(key: string): unknown {
+function instead(key: string | symbol): unknown {
   // The getter of `_channel` prints a warning. Within a program, that would block the real stderr for good.
   const value: unknown = Object.getOwnPropertyDescriptor(realProcess, key)?.value
-  return typeof value === 'function' ? refusing(`process.${key}`, value) : undefined
+  return typeof value === 'function' ? refusing(`process.${String(key)}`, value) : undefined
 }
 
 /** Makes an inherited property an own one, as it is in Node. Compiled code such as `import * as process` copies only these. */

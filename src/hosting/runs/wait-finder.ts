@@ -1,3 +1,4 @@
+import { shareAcrossCopies } from '../../engine/input/copies.js'
 import type { MachineResource } from '../../engine/kernel/host-env.js'
 import type { MessageFormat } from '../../engine/trace/message-format.js'
 import type { PendingProgramCall } from '../../checks/check/open-call.js'
@@ -25,10 +26,8 @@ export interface FinderOfWaits {
 
 type Create = (site: WaitSite) => FinderOfWaits
 
-/** The host of programs registers the finder, so that runs without programs need no code for it. It is global, because a program may load this module twice. */
-const registered = ((globalThis as unknown as Record<symbol, { create?: Create } | undefined>)[
-  Symbol.for('seedbed.wait-finder')
-] ??= {})
+/** The host of programs registers the finder, so that runs without programs need no code for it. */
+const registered = shareAcrossCopies<{ create?: Create }>('wait-finder', {})
 
 export function registerWaitFinder(create: Create): void {
   registered.create = create

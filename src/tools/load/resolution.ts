@@ -15,7 +15,7 @@ const projects = new Map<string, Tsconfig | undefined>()
 export function withResolution(file: string, code: string, project: Tsconfig | undefined): string {
   if (!hasOwnRules(project) && !/(?<!exports)\.default\b|\bdefault:/.test(code)) return code
   projects.set(file, project)
-  Reflect.set(globalThis, Symbol.for(KEY), loadersOf)
+  Object.defineProperty(globalThis, Symbol.for(KEY), { value: loadersOf, writable: true })
   // The module may declare its own `Symbol`.
   const start = `[require,jitiImport,jitiESMResolve]=globalThis[globalThis.Symbol.for("${KEY}")](require,__filename);`
   const isStrict = /^(?:\s|\/\/.*\n|\/\*(?:[^*]|\*(?!\/))*\*\/)*["']use strict["']/.test(code)

@@ -12,7 +12,7 @@ import { InputError } from '../../engine/input/input-error.js'
 const [BEAT, LOOK, SILENCE] = [1000, 100, 5000]
 const LOCK = /^lock-(\d+)-(\d*)-\d+-([^@]+)(?:@(.*))?$/
 
-/** The lock files of this thread. It is global, because a program may load this module twice. */
+/** The lock files of this thread. It is global, because a program may load this module twice. It is assigned, so each simulated program has its own. */
 const held = ((globalThis as Record<symbol, Set<string> | undefined>)[Symbol.for('seedbed.locks')] ??=
   new Set())
 

@@ -1,6 +1,6 @@
 // @module-tag long
 import { EventEmitter } from 'node:events'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { at, ensure, nemesis, scenario, type ScenarioOptions, story } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { cluster, type ClusterMember } from 'seedbed/node'
@@ -86,6 +86,20 @@ describe('a module-level variable shared by cluster members', () => {
     }
     expect(await judged(of(start))).toMatchObject(shares('^globalThis.leaderOfTest'))
     Reflect.deleteProperty(globalThis, 'leaderOfTest')
+  })
+
+  it('is reported if it is a global that the test has set, and that loaded modules reuse', async () => {
+    onTestFinished(() => void Reflect.deleteProperty(globalThis, 'ids'))
+    const start =
+      (use: (ids: Set<string>, id: string) => unknown): Start =>
+      async ({ id, loadModule, note }) =>
+        note('n', use((await loadModule<any>('./fixtures/modules/ids.js')).ids, id))
+    Reflect.set(globalThis, 'ids', new Set())
+    const found = await judged(of(start((ids, id) => ids.add(id).size)))
+    expect(found).toMatchObject(shares('^globalThis.ids carries data between members'))
+    expect(found.message).toContain('do not import that module in the test')
+    Reflect.set(globalThis, 'ids', new Set())
+    expect(await judged(of(start((ids, id) => ids.add(id).has(id))))).toEqual(passes)
   })
 
   it('is reported even if a revoked proxy is also in scope', async () => {

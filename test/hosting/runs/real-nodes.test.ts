@@ -9,7 +9,7 @@ import { kv } from 'seedbed/check'
 import { cluster, memberClient } from 'seedbed/node'
 import { electionSafety, leaderCompleteness, logMatching } from 'seedbed/protocols/raft'
 import { seedRunner } from 'seedbed/search'
-// An earlier test of the same worker may have loaded it. This import makes that case the usual one.
+// It sets a global with the locked folders, which the simulated machines must not share.
 import 'seedbed/real'
 
 // Each machine has a server and a client. ACCIDENT names what happens besides crashes and partitions:
@@ -61,7 +61,7 @@ export async function execute(input) {
   throw new Error(output)
 }`
 
-const [{ text }] = buildSync({
+const [{ text: bundle }] = buildSync({
   stdin: { contents, resolveDir: '.' },
   bundle: true,
   platform: 'node',
@@ -69,8 +69,6 @@ const [{ text }] = buildSync({
   conditions: ['require'],
   tsconfig: 'tsconfig.json',
 }).outputFiles
-// Programs share the globals of the test, but each simulated machine needs its own list of locked folders.
-const bundle = text.replace('seedbed.locks', 'simulated.locks')
 const folder = mkdtempSync(join(tmpdir(), 'real-hosted-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 

@@ -28,7 +28,7 @@ export class MemberGlobals {
   constructor(env: HostEnv) {
     this.use = findGlobalsUse(env.belongingsOf(env.id))?.modules ?? { skipsIsolation: false }
     this.use.hasChanges ??= false
-    this.settings = new (this.isIsolated ? OwnGlobals : OwnSettings)(env, SETTINGS_OF_TEST)
+    this.settings = this.isIsolated ? new OwnGlobals(env, true) : new OwnSettings(env, SETTINGS_OF_TEST)
     if (this.isIsolated) {
       this.builtIns = new OwnBuiltIns(env)
       env.belongingsOf(env.nodes('server')[0]).set('shared built-ins', SHARED_BUILT_INS)

@@ -233,12 +233,15 @@ export class MemberSharingDetector implements BatchHooks {
       const own = this.slots.filter((slot) => describeVariable(slot) === name)
       if ((await this.run(trial, 'start', own)).digest !== digest) guilty.push(own[0])
     }
+    const named = guilty.length > 0 ? guilty : this.slots
     const isBetween = (await this.run(trial, 'member')).digest !== digest
     const { at, node } = (divergence.one ?? divergence.other)!
     const message = [
-      `${formatVariablesWithVerb(guilty.length > 0 ? guilty : this.slots, 'carries', 'carry')} data ${isBetween ? 'between members' : 'across a crash'}: the run is different when each start of a member has its own`,
+      `${formatVariablesWithVerb(named, 'carries', 'carry')} data ${isBetween ? 'between members' : 'across a crash'}: the run is different when each start of a member has its own`,
       divergence.sentence,
-      `members share the modules of the test. To give each its own, ${this.remedy}`,
+      named.every(({ name }) => /^globalThis[.[]/.test(name))
+        ? `members share the globals of the test. To give each its own, ${GLOBAL_REMEDY}`
+        : `members share the modules of the test. To give each its own, ${this.remedy}`,
     ].join('\n')
     return { check: SHARED_STATE_CHECK, message, at, ...(node !== undefined && { node }) }
   }
@@ -287,6 +290,9 @@ function swapVariable(slot: RestorableVariable, from: SavedVariables, to: SavedV
 
 const LOAD_MODULE_REMEDY =
   "replace the static import by a line in the function of cluster: const { Server } = await loadModule(() => import('./server.js'))"
+
+const GLOBAL_REMEDY =
+  'set it only in a module that each member loads with loadModule, and do not import that module in the test'
 
 function describeVariable({ name, file }: VariableLabel): string {
   const [, inPackage] = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file ?? '') ?? []

@@ -2,6 +2,7 @@
 import { getSource, isCoverageCounter, isNative, listMentioned, listWords } from '../reflection/closures.js'
 import { isObjectOrFunction } from '../../../engine/input/is-object.js'
 import { isClockOrRandomReference } from '../../../engine/kernel/guard/saved-calls.js'
+import { listGlobalObjects } from '../../../engine/kernel/guard/test-globals.js'
 import { unwrapFunction } from '../../../engine/kernel/guard/wrappers.js'
 import type { ClusterMetadata } from '../../../engine/kernel/member-state.js'
 import {
@@ -96,6 +97,11 @@ export class ModuleState {
         ])
         state.walk([[exports, { name: 'the exports', file }], ...named], scopes)
       }
+      // The modules that members load for themselves can reach these too.
+      state.walk(
+        listGlobalObjects().map(([key, value]) => [value, labelOfGlobal(key)]),
+        scopes,
+      )
       return state
     })
   }
@@ -114,8 +120,7 @@ export class ModuleState {
         this.changedGlobals.add(key)
         const save = (): SavedValue => saveGlobal(key, Reflect.get(globalThis, key))
         slots.push({
-          name: `globalThis.${key}`,
-          file: undefined,
+          ...labelOfGlobal(key),
           first: saveGlobal(key, this.globals.get(key)),
           save,
         })
@@ -249,7 +254,7 @@ export class ModuleState {
       if (!inside.includes(other)) this.waiting.push([other, own])
     const words = listWords(source)
     for (const [key, value] of this.globals)
-      if (words.has(key)) this.waiting.push([value, { name: `globalThis.${key}`, file: undefined }])
+      if (words.has(key)) this.waiting.push([value, labelOfGlobal(key)])
     for (const [i, variables] of around.entries()) {
       const depth = around.length - i
       const key = `${file} ${depth} ${Object.keys(variables).sort().join()}`
@@ -338,6 +343,11 @@ function readGlobalVariables(): Map<string, unknown> {
     }),
   )
 }
+
+const labelOfGlobal = (key: string | symbol): VariableLabel => ({
+  name: typeof key === 'string' ? `globalThis.${key}` : `globalThis[${String(key)}]`,
+  file: undefined,
+})
 
 function saveGlobal(key: string, value: unknown): SavedValue {
   const set = (next: unknown): unknown =>

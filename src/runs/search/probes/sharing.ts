@@ -1,4 +1,5 @@
 import { createProcess, type Env } from '../../../engine/kernel/index.js'
+import { listGlobalObjects } from '../../../engine/kernel/guard/test-globals.js'
 import { isHosting } from '../../../engine/kernel/process.js'
 import { drawPlan } from '../../run/plan.js'
 import type { Plan, RunResult } from '../../run/index.js'
@@ -58,8 +59,10 @@ export async function findSharing(
   const parts = scenario.options(configure(scenario, parameters))
   const servers = serverIds(parts)
   const outer = OuterStateSnapshot.take(scenario, parameters)
+  const globals = listGlobalObjects().map(([key, value]) => [key, OuterStateSnapshot.of({ value })] as const)
   const runs = new ReloadingRunner(load, parameters)
   await runs.run(drawPlan(parts, seeds[0]), seeds[0], { scenario })
+  runs.changedGlobals = globals.flatMap(([key, state]) => (state?.changed().length ? [key] : []))
   const variables = outer?.changed() ?? []
   if (outer !== undefined && variables.length === 0) return undefined
   for (const seed of seeds) {
@@ -115,14 +118,22 @@ class ReloadingRunner {
   /** The number of times the modules were loaded. */
   loads = 0
 
+  /** The globals whose objects a run changes. Each load must create its own, although the module may reuse one that exists. */
+  changedGlobals: readonly (string | symbol)[] = []
+
   constructor(
     private readonly instance: () => Promise<Scenario>,
     private readonly parameters: Parameters,
   ) {}
 
-  private load(): Promise<Scenario> {
+  private async load(): Promise<Scenario> {
     this.loads++
-    return this.instance()
+    const before = this.changedGlobals.map((key) => [key, Reflect.get(globalThis, key) as unknown] as const)
+    for (const [key] of before) Reflect.deleteProperty(globalThis, key)
+    return this.instance().finally(() => {
+      // Packages are not loaded again, so their globals must return.
+      for (const [key, value] of before) if (!(key in globalThis)) Reflect.set(globalThis, key, value)
+    })
   }
 
   async run(

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { callers, scenario, services, type Env, type Process } from 'seedbed'
 import { findSharing } from '../../../../src/runs/search/probes/sharing.js'
 
@@ -37,6 +37,18 @@ describe('findSharing', () => {
       variables: [{ name }],
       sentence: expect.stringContaining('on b'),
     })
+  })
+
+  it('finds a variable that each copy of a module takes from a global, but allows a cache there', async () => {
+    const globals = globalThis as { store?: Map<number, string> }
+    onTestFinished(() => void delete globals.store)
+    const module = (toValue: (n: number, id: string) => string) => () => {
+      const store = (globals.store ??= new Map<number, string>())
+      return both((n, id) => (store.has(n) || store.set(n, toValue(n, id)), store.get(n)))
+    }
+    expect(await judged(module((_n, id) => id))).toMatchObject({ variables: [{ name: 'store' }] })
+    delete globals.store
+    expect(await judged(module(String))).toBeUndefined()
   })
 
   it('allows shared caches, constants and write-only counters', async () => {

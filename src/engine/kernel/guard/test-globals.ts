@@ -1,0 +1,21 @@
+/** Finds the globals that the test and its imports have assigned. A fresh copy of a module finds them too, as with `globalThis.cache ??= new Map()`. */
+import { mainRealm } from './host.js'
+
+/** The globals of test runners, which the test's functions need in every event, and those of our breakpoints. */
+const OF_TOOLS = /^(?:(?:expect|assert|chai|vi|vitest|jest)$|__vitest_|Symbol\(vitest:|seedbed\$)/
+
+/** Returns whether a fresh copy of a module can name a property. It cannot name a symbol that another copy has created. */
+export const isNameable = (key: string | symbol): boolean =>
+  typeof key === 'string' || Symbol.keyFor(key) !== undefined
+
+/** Returns whether the test may have assigned this global. Some globals of Node look the same. */
+export const isAssignedGlobal = (key: string | symbol): boolean =>
+  Object.prototype.propertyIsEnumerable.call(mainRealm, key) && isNameable(key) && !OF_TOOLS.test(String(key))
+
+/** Returns the assigned globals that hold an object. It calls no getter. */
+export function listGlobalObjects(): (readonly [key: string | symbol, value: object])[] {
+  return Reflect.ownKeys(mainRealm).flatMap((key) => {
+    const value: unknown = isAssignedGlobal(key) && Object.getOwnPropertyDescriptor(mainRealm, key)!.value
+    return typeof value === 'object' && value !== null && value !== mainRealm ? [[key, value] as const] : []
+  })
+}
