@@ -54,6 +54,15 @@ it('a program keeps a global of Node that the test has assigned', async () => {
   expect(await exportsOf({ 'main.cjs': 'exports.type = typeof TextEncoder' })).toEqual({ type: 'function' })
 })
 
+it('a program sees the globals of the test runner, but none with a similar name', async () => {
+  for (const name of ['expect', 'expected', 'items']) vi.stubGlobal(name, expect)
+  expect(
+    await exportsOf({ 'main.cjs': 'exports.types = [typeof expect, typeof expected, typeof items]' }),
+  ).toEqual({
+    types: ['function', 'undefined', 'undefined'],
+  })
+})
+
 it('the list of the globals of Node has all those of this version', () => {
   const folder = project({ 'main.cjs': 'console.log(Object.getOwnPropertyNames(globalThis).join())' })
   const names = execFileSync(process.execPath, [join(folder, 'main.cjs')], { encoding: 'utf8' })

@@ -1,8 +1,9 @@
 /** Finds the globals that the test and its imports have assigned. A fresh copy of a module finds them too, as with `globalThis.cache ??= new Map()`. */
 import { mainRealm } from './host.js'
 
-/** The globals of test runners, which the test's functions need in every event, and those of our breakpoints. */
-const OF_TOOLS = /^(?:(?:expect|assert|chai|vi|vitest|jest)$|__vitest_|Symbol\(vitest:|seedbed\$)/
+/** The globals of test runners and of our breakpoints. The test's functions need some in every event, and hiding the others slows each event. */
+const OF_TOOLS =
+  /^(?:(?:suite|test|describe|it|(?:before|after|around)(?:All|Each)|onTestF(?:ailed|inished)|expect(?:TypeOf)?|assert(?:Type)?|chai|vi|vitest|jest)$|__vitest_|Symbol\(vitest:|seedbed\$)/
 
 /** Returns whether a fresh copy of a module can name a property. It cannot name a symbol that another copy has created. */
 export const isNameable = (key: string | symbol): boolean =>
