@@ -179,7 +179,7 @@ class AcceptorTracker {
     for (let slot = this.known + 1; slot <= lastApplied; slot++) this.skipped.add(slot)
     this.known = lastApplied
     this.configurations.extend(configurations)
-    for (const id of this.nodes) this.serials.set(id, sessions?.of(id)?.serial ?? 0)
+    for (const id of this.nodes) this.serials.set(id, sessions?.of(id)?.serial ?? -1)
   }
 
   /** Returns how many of the voters are acceptors of that slot. */
@@ -201,7 +201,7 @@ class AcceptorTracker {
   private takeUp(slot: number, value: Value): void {
     this.known = slot
     // A repeated command, or one that is older than the client's last, changes nothing.
-    if (value === null || value.serial <= (this.serials.get(value.client) ?? 0)) return
+    if (value === null || value.serial <= (this.serials.get(value.client) ?? -1)) return
     this.serials.set(value.client, value.serial)
     if (!isMembershipChange(value.input)) return
     this.configurations.change(value.input as unknown as MembershipChange, slot + this.window)

@@ -108,14 +108,14 @@ export class Zab extends Leader implements Process<ZabMessage> {
     const { client, serial, command } = request
     const session = this.sessions.of(client)
     if (session?.serial === serial) return this.answerAgain(client, session)
-    if (serial <= (session?.serial ?? 0) || this.isUnderWay(request)) return
+    if (serial <= (session?.serial ?? -1) || this.isUnderWay(request)) return
     this.proposed[client] = serial
     this.propose({ client, serial, input: command })
   }
 
   /** Returns whether this leader has proposed the request and will answer it. */
   protected isUnderWay({ client, serial }: ClientRequest): boolean {
-    return serial <= (this.proposed[client] ?? 0)
+    return serial <= (this.proposed[client] ?? -1)
   }
 
   protected override lead(): void {

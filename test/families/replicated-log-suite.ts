@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { variant, type ProcessFactory } from 'seedbed'
+import { run, variant, type ProcessFactory } from 'seedbed'
 import {
   allJudged,
   isJudged,
@@ -31,6 +31,15 @@ export function replicatedLogSuite({ name, mistakes, ...log }: ReplicatedLogUnde
 
   describe(`${name} as a replicated log`, { timeout: 600_000 }, () => {
     it(`meets the requirements: ${names.filter(isJudged).join(', ')}`, () => allJudged(log))
+
+    it('serves an operation with the id 0', async () => {
+      const operations = [
+        { id: 0, client: 'c1', at: 1000, input: { f: 'put', key: 'k0', value: 'a' } },
+        { id: 1, client: 'c1', at: 1000, input: { f: 'get', key: 'k0' } },
+      ]
+      const { history } = await run(log.store, { seed: 1, plan: { faults: [], operations } })
+      expect(history.slice(0, 2)).toMatchObject([{ outcome: 'ok' }, { outcome: 'ok', output: 'a' }])
+    })
 
     it.each(names.filter((name) => !isJudged(name)))('meets the requirement "%s"', async (requirement) => {
       await requirements[requirement](log)

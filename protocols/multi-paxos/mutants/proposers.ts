@@ -187,7 +187,7 @@ export const proposerMutants: readonly Mutant[] = [
       }
 
       protected override applied(client: string, session: Session | undefined): void {
-        if ((session?.serial ?? 0) >= (this.wishes.get(client)?.serial ?? 0)) this.wishes.delete(client)
+        if ((session?.serial ?? -1) >= (this.wishes.get(client)?.serial ?? 0)) this.wishes.delete(client)
         super.applied(client, session)
       }
 

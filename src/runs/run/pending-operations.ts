@@ -4,7 +4,7 @@ import type { Timetable } from '../scenario/index.js'
 
 /** One operation of a client. It starts at `at` ms, or later when the client's previous operation has ended. @public */
 export interface PlannedOperation {
-  /** Unique in the plan, and increasing for each client. It does not change when other operations are removed. */
+  /** At least 0, unique in the plan, and increasing for each client. It does not change when other operations are removed. */
   readonly id: number
   readonly client: string
   readonly at: number
