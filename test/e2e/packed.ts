@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { basename, dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import type { TestProject } from 'vitest/node'
 import { root } from '../../scripts/entries.mjs'
 import { isWindows, linkFolder } from '../host.js'
@@ -12,6 +12,13 @@ declare module 'vitest' {
     project: string
   }
 }
+
+const pack = (folder: string): string =>
+  execFileSync(process.execPath, ['scripts/pack.mjs', folder], {
+    cwd: root,
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 2],
+  }).trim()
 
 /**
  * Packs the library once and installs the tarball into an empty project outside the working tree, without a
@@ -24,13 +31,12 @@ export default function setup(tests: TestProject): () => void {
   const installed = join(modules, 'seedbed')
   mkdirSync(installed, { recursive: true })
 
-  const tarball = execFileSync(process.execPath, ['scripts/pack.mjs', project], {
-    cwd: root,
-    encoding: 'utf8',
-    stdio: ['ignore', 'pipe', 2],
-  }).trim()
+  const tarball = resolve(process.env.SEEDBED_TARBALL ?? pack(project))
   // The tar of Git Bash takes a drive for the name of a host.
-  execFileSync('tar', ['-xzf', `../../${basename(tarball)}`, '--strip-components=1'], { cwd: installed })
+  execFileSync('tar', ['-xz', '--strip-components=1', '-f', '-'], {
+    cwd: installed,
+    input: readFileSync(tarball),
+  })
 
   const manifest = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8')) as {
     dependencies: Record<string, string>
