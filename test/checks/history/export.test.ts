@@ -115,6 +115,14 @@ it('EDN has bytes as a hexadecimal string, and a name that is no keyword as a st
   })
 })
 
+it('EDN has NaN and the infinities as symbols', () => {
+  const lines = [
+    ...historyLines([{ ...history[0], input: { f: 'put', value: [NaN, Infinity, -Infinity] } }], 'edn'),
+  ]
+  expect(lines[0]).toContain('[NaN Infinity -Infinity]')
+  expect(readHistory(lines)[0].input).toEqual({ f: 'put', value: ['NaN', 'Infinity', '-Infinity'] })
+})
+
 it('the field abandoned of a file must be a boolean', () => {
   const lines = [...historyLines([{ ...history[3], isAbandoned: true }], 'json')]
   const read = (text: string) => readHistory(lines.map((line) => line.replace(':true', `:${text}`)))[0]

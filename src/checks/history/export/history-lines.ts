@@ -125,12 +125,13 @@ function formatEdn(fields: Record<string, unknown>): string {
 /** Matches the names that are valid keywords. */
 const KEYWORD = /^(?![-+.]?\d)[\w.*+!?-]+(?:\/(?![-+.]?\d)[\w.*+!?-]+)?$/
 
-/** Converts a value to EDN. Objects become maps with keywords as keys. EDN has no bytes, so they become a hexadecimal string. */
+/** Converts a value to EDN. Objects become maps with keywords as keys. EDN has no bytes, so they become a hexadecimal string, and no NaN or infinity, so these become symbols. */
 function toEdnValue(value: unknown): EDNVal {
   if (Array.isArray(value)) return value.map((item) => toEdnValue(item ?? null))
   if (isSet(value)) return new Set([...value].map(toEdnValue))
   if (isUint8Array(value))
     return `0x${Array.from(value, (byte) => byte.toString(16).padStart(2, '0')).join('')}`
+  if (typeof value === 'number' && !Number.isFinite(value)) return { sym: String(value) }
   if (typeof value !== 'object' || value === null) return value as EDNVal
   return new Map(
     Object.entries(value)
