@@ -28,6 +28,8 @@ const EXIT: ExitOptions = {
 const RESERVED = [
   'start',
   'receive',
+  'timeout',
+  'listRetransmissions',
   'whilePaused',
   'killed',
   'resetConnections',
@@ -36,6 +38,17 @@ const RESERVED = [
   'uncaught',
   'insteadOf',
 ]
+
+function rejectReservedNames(server: ServerProcess): void {
+  const taken = RESERVED.find(
+    (name) => Reflect.get(server, name) !== Reflect.get(ServerProcess.prototype, name),
+  )
+  if (taken === undefined) return
+  throw new InputError(
+    `${server.constructor.name}.${taken}`,
+    `the simulation calls this method of ServerProcess; give yours another name than ${RESERVED.join(', ')}`,
+  )
+}
 
 /** The calls that work in a server. Libraries that it uses make them, such as an engine for queries. */
 const SIMULATED = [
@@ -102,13 +115,7 @@ export abstract class ServerProcess implements Process, HostHooks {
 
   /** @param name - the name of the random stream */
   constructor(env: HostEnv, name: string) {
-    const [own, base] = [this, ServerProcess.prototype] as unknown as Readonly<Record<string, unknown>>[]
-    const taken = RESERVED.find((method) => own[method] !== base[method])
-    if (taken !== undefined)
-      throw new InputError(
-        `${new.target.name}.${taken}`,
-        `the simulation calls this method of ServerProcess; give yours another name than ${RESERVED.join(', ')}`,
-      )
+    rejectReservedNames(this)
     this.#effects = new Effects(env)
     this.#timers = new Timers(this.#effects)
     this.#addresses = new Addresses(env)
@@ -149,6 +156,8 @@ export abstract class ServerProcess implements Process, HostHooks {
 
   /** @internal */
   start(): Promise<void> {
+    // The fields of a subclass do not exist yet in the constructor.
+    rejectReservedNames(this)
     this.begin()
     return RESOLVED
   }

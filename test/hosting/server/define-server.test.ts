@@ -185,6 +185,16 @@ it('a server sees how many bytes wait for a client', async () => {
   expect(unsent.slice(0, 2)).toEqual([100_000, 0])
 })
 
+it('names a field that hides a method of the simulation', async () => {
+  const create = (env: HostEnv) => Object.assign(new Shouter(env), { timeout: 5000 as never })
+  const { violations } = await ask('server', {
+    server: defineServer({ name: 'timed', options: {}, create })(),
+  })
+  expect(violations[0].message).toContain(
+    'Shouter.timeout: the simulation calls this method of ServerProcess',
+  )
+})
+
 it('names a method that belongs to the simulation, and a server that was not called', async () => {
   class Clashing extends Shouter {
     override start() {
