@@ -55,37 +55,46 @@ prepare_newest_node() {
   from_conda node "nodejs=$NEWEST_NODE"
 }
 
+# from_debian PACKAGE... The calls share a lock of apt, so they run in turn.
+from_debian() {
+  [ $# -eq 0 ] || flock --close "$work/apt.lock" apt-get install -y --no-install-recommends "$@"
+}
+
 prepare_debian() {
   local missing=()
   [ -n "$(command -v postgres || ls /usr/lib/postgresql)" ] || missing+=(postgresql)
   command -v redis-server || missing+=(redis-server)
   command -v mariadbd || missing+=(mariadb-server-core mariadb-client-core)
-  command -v chromium || missing+=(chromium)
-  [ -d /usr/share/gocode/src/github.com/hashicorp/raft-boltdb ] || missing+=(golang-github-hashicorp-raft-boltdb-dev)
-  [ -d /usr/share/gocode/src/go.etcd.io/bbolt ] || missing+=(golang-github-coreos-bbolt-dev)
-  ! is_selected windows || command -v wine || missing+=(wine wine64)
-  command -v objcopy || missing+=(binutils)
   command -v ps || missing+=(procps)
   command -v git || missing+=(git)
   apt-get update
-  [ ${#missing[@]} -eq 0 ] || apt-get install -y --no-install-recommends "${missing[@]}"
+  from_debian "${missing[@]}"
   # Prometheus is only unpacked: its installation would start a service on all interfaces.
   (cd "$work" && apt-get download prometheus && dpkg --extract prometheus_*.deb prometheus)
 }
 
+prepare_chromium() {
+  need debian
+  command -v chromium || from_debian chromium
+}
+
 prepare_wine() {
   need debian
+  from_debian wine wine64 binutils
   flock --close "$work/conda.lock" timeout 600 .ci/wine "$work/wine" --install
 }
 
-# Installs the servers, the browser, Go, Docker Compose, jest, Bun, Deno and the second Node. Without them, their tests would be skipped.
+# Installs what tests start. Without it, they would be skipped. The quick tier needs only the servers, jest and the second Node.
 prepare_programs() {
   need debian newest_node
   from_conda mongodb "mongodb=$MONGODB"
+  npm install --no-audit --no-fund --ignore-scripts --before "$PACKAGES_OF" --prefix "$work/jest" "jest@$JEST"
+  [ "$tier" = full ] || return 0
+  need chromium
+  from_debian golang-github-hashicorp-raft-boltdb-dev golang-github-coreos-bbolt-dev
   from_conda go "go-nocgo=$GO"
   from_conda compose "docker-compose=$COMPOSE"
   from_conda runtimes "bun=$BUN" "deno=$DENO"
-  npm install --no-audit --no-fund --ignore-scripts --before "$PACKAGES_OF" --prefix "$work/jest" "jest@$JEST"
 }
 
 # These packages have known bugs, so they are no dependencies. They are installed in a copy of their folder, where no other test can load them.

@@ -79,6 +79,11 @@ describe.skipIf(process.platform !== 'linux')('.ci/run', () => {
     expect(ci(['static']).calls).not.toMatch(/apt-get|mongodb/)
   })
 
+  it('installs Go, Bun and Deno only for the full tier', () => {
+    expect(ci(['quick']).calls).not.toMatch(/go-nocgo|bun=|deno=|chromium/)
+    expect(ci(['full']).calls).toMatch(/go-nocgo.*bun=.*deno=/s)
+  })
+
   it.each(['npm run check:static', 'actionlint *', 'npm ci *', '*build-if-stale*'])(
     'stops after %s has failed',
     (fails) => {
