@@ -11,7 +11,8 @@ export default {
   entryPoints: entries()
     .map(({ source }) => source)
     .filter((source) => /^(src|servers)\//.test(source) || PROTOCOLS.includes(source)),
-  tsconfig: 'tsconfig.json',
+  // tsconfig.json also has the tests and examples, whose packages would take half of the time to read.
+  tsconfig: 'tsconfig.api.json',
   plugin: ['typedoc-plugin-markdown', './scripts/api-names.mjs', './scripts/api-pages.mjs'],
   out: 'docs/api',
   router: 'module',

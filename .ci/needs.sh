@@ -13,6 +13,8 @@ PACKAGES_OF=2026-12-26
 
 # The type checker and the linter are written in Go. With more memory they collect garbage less often.
 export GOGC=400
+# The same for the tools that Node runs.
+LARGE_HEAP=--max-semi-space-size=64
 export PATH="$PATH:$work/prometheus/usr/bin:$work/mongodb/bin:$work/go/bin:$work/compose/bin:$work/runtimes/bin:$work/jest/node_modules/.bin"
 export SEEDBED_NEWEST_NODE="$work/node/bin/node"
 
@@ -37,8 +39,9 @@ prepare_build() {
 }
 
 prepare_site() {
-  need tools build
-  step npm run site
+  # The stage `static` installs the tools meanwhile.
+  need build tools
+  NODE_OPTIONS=$LARGE_HEAP step npm run site
 }
 
 # from_conda FOLDER PACKAGE... The calls share a cache, so they run in turn.
