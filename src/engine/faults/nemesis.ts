@@ -288,6 +288,14 @@ function drawCustom(options: NemesisOptions, site: NemesisSite): Fault[] {
 }
 
 function validateOptions(options: NemesisOptions): void {
+  const kind = faultKinds.find(
+    (name) => Object.hasOwn(Object(options) as object, name) && !(name in NEMESIS_OPTION_KEYS),
+  )
+  if (kind !== undefined)
+    throw new InputError(
+      'nemesis',
+      `"${kind}" is a kind of fault, not an option. Select it with only: ['${kind}'], or schedule it with at(…)`,
+    )
   rejectUnknownFields('nemesis', options, NEMESIS_OPTION_KEYS)
   const { most = DEFAULT_MAX_FAULTS, nodes = [], spare = [], mostDown, restartAfter } = options
   const { after = 0 } = options

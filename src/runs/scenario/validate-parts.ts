@@ -179,7 +179,18 @@ function validateLatency(field: string, latency: unknown): void {
   throw invalidValue(field, latencySchema.message, latency, remedy)
 }
 
+/** Other tools set the rates of lost and duplicated messages with the network. */
+function rejectRates(field: string, options: unknown): void {
+  for (const kind of ['loss', 'duplicate']) {
+    const rate: unknown = Reflect.get(Object(options) as object, kind)
+    if (typeof rate === 'number')
+      throw new InputError(`${field}.${kind}`, `"${kind}" is a fault. Add at(0).${kind}(${rate}) to faults`)
+  }
+}
+
 function validateNetwork(field: string, network: NonNullable<ScenarioOptions['network']>): void {
+  rejectRates(field, network)
+  rejectRates(`${field}.links`, network.links)
   rejectUnknownFields(field, network, NETWORK_KEYS)
   validateLatency(`${field}.latency`, network.latency)
   for (const [link, latency] of Object.entries(network.links ?? {}))

@@ -46,11 +46,17 @@ it.each<[string, Partial<ScenarioOptions>]>([
     { faults: nemesis({ nodes: ['n1', 'n2'], spare: ['db'] }), ...servers(3, { groups: { db: 'n1' } }) },
   ],
   ['network.latency must be a latency', { network: { latency: 10 as never } }],
+  ['network.loss: "loss" is a fault. Add at(0).loss(0.2) to faults', { network: { loss: 0.2 } as never }],
+  ['Add at(0).duplicate(0.1) to faults', { network: { links: { duplicate: 0.1 as never } } }],
   ['Use constant(5)', { disk: { flush: 5 as never } }],
   ['network.links.n1>n2 must be a latency', { network: { links: { 'n1>n2': (() => 1) as never } } }],
   ['servers.quorum must be an integer from 1 to 3', servers(3, { quorum: 4 })],
 ])('a campaign rejects an ineffective option: %s', async (sentence, parts) => {
   await expect(runOneSeed(parts)).rejects.toThrow(sentence)
+})
+
+it('nemesis rejects a kind of fault as an option', () => {
+  expect(() => nemesis({ loss: 0.2 } as never)).toThrow("Select it with only: ['loss']")
 })
 
 it.each<[string, Partial<ScenarioOptions>]>([

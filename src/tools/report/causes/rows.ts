@@ -159,7 +159,9 @@ function insertRecoveryHeading(rows: readonly Row[], { trace, run }: Explanation
   const outside =
     core.length === 0 ? [] : trace.nodeIds().filter((id) => run.serverIds.has(id) && !core.includes(id))
   const cutOff =
-    outside.length === 0 ? '' : `, but ${outside.join(' ')} cannot reach the other servers from now on`
+    outside.length === 0
+      ? ''
+      : `, but ${outside.join(' ')} cannot reach the other servers from now on: they suffice, by servers.quorum`
   const endsFault = run.all.some(({ event }) => event.kind === 'fault' && event.at === from)
   if (cutOff === '' && !endsFault) return [...rows]
   const row = createHeadingRow(from, `the faults end${cutOff}`)

@@ -215,7 +215,7 @@ describe("the steps in a protocol's failure report", () => {
     const overrides = [{ stream: 'plan/core', n: 2, value: 0 }]
     const lines = rowTexts(await traced({ faults: [], operations: [], duration: 50, overrides }, fair))
     expect(lines.join('\n')).toMatch(
-      /^50 the faults end, but n\d cannot reach the other servers from now on$/m,
+      /^50 the faults end, but n\d cannot reach the other servers from now on: they suffice, by servers\.quorum$/m,
     )
   })
 

@@ -239,7 +239,7 @@ export class CheckExamination {
 
   private describeAttempts(): string {
     const answer = this.wrongAnswer === undefined ? '' : `. With altered data, it ${this.wrongAnswer}`
-    return `it has passed with ${formatCount(this.attempts.count, 'alteration')} of its data. ${this.describeReads(answer)}`
+    return `it has passed with ${formatCount(this.attempts.count, 'alteration')} of its data, so it may be unable to fail. ${this.describeReads(answer)}`
   }
 
   /** Returns a warning if nothing that the check reads has changed. */
