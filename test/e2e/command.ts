@@ -1,4 +1,5 @@
 import { execFile, fork, spawn, type ChildProcess } from 'node:child_process'
+import { once } from 'node:events'
 import { copyFileSync, mkdtempSync, readFileSync, realpathSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -31,9 +32,32 @@ export function seedbed(
   })
 }
 
-/** The process in which `warm` runs its commands, and the last of them. */
-let host: ChildProcess | undefined
-let last: Promise<unknown> = Promise.resolve()
+/** A process that runs commands one after the other. It keeps the modules that it has loaded, and the secrets that it has learnt. */
+export class Host {
+  private child: ChildProcess | undefined
+  private last: Promise<unknown> = Promise.resolve()
+
+  /** As `seedbed`. The variables apply to this command only. */
+  readonly run: typeof seedbed = (args, cwd, variables = {}) => {
+    const child = (this.child ??= startHost())
+    const next = this.last.then(
+      () =>
+        new Promise<Printed>((resolve) => {
+          child.once('message', resolve as (printed: unknown) => void)
+          child.send({ args, cwd, variables })
+        }),
+    )
+    this.last = next
+    return next
+  }
+
+  /** Ends the process. The next command starts a new one. */
+  readonly end = async (): Promise<void> => {
+    const { child } = this
+    this.child = undefined
+    if (child?.kill('SIGKILL')) await once(child, 'exit')
+  }
+}
 
 function startHost(): ChildProcess {
   const env = { ...process.env, NO_COLOR: '1', COLUMNS: '80' }
@@ -48,18 +72,7 @@ function startHost(): ChildProcess {
 }
 
 /** As `seedbed`, where it need not be a new process: all these commands share one, one after the other. */
-export function warm(args: readonly string[], cwd: string): Promise<Printed> {
-  const shared = (host ??= startHost())
-  const next = last.then(
-    () =>
-      new Promise<Printed>((resolve) => {
-        shared.once('message', resolve as (printed: unknown) => void)
-        shared.send({ args, cwd })
-      }),
-  )
-  last = next
-  return next
-}
+export const warm = new Host().run
 
 /** Runs the packed command in a folder, where a run does not end, until it says so; resolves with what it has said. */
 export function endless(args: readonly string[], cwd: string): Promise<string> {

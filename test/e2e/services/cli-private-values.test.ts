@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { text as bodyOf } from 'node:stream/consumers'
 import { expect, inject, it, onTestFinished } from 'vitest'
 import { root } from '../../../scripts/entries.mjs'
-import { seedbed, text } from '../command.js'
+import { Host, seedbed, text } from '../command.js'
 
 const SCENARIO = `
 import { scenario } from 'seedbed'
@@ -48,15 +48,22 @@ async function searched(accepts: string, key = '"orders"') {
   writeFileSync(join(cwd, 'flow.har'), JSON.stringify({ log: { entries } }))
   writeFileSync(join(cwd, 'shop.cjs'), service(accepts, key))
   writeFileSync(join(cwd, 'shop.scenario.mjs'), SCENARIO)
-  /** Runs a command, and checks what it has printed and written. */
-  const run = async (...words: string[]) => {
-    const result = await seedbed(words, cwd)
-    expect(result.stdout + result.stderr).not.toMatch(PRIVATE)
-    for (const name of readdirSync(join(cwd, 'out')))
-      expect(PRIVATE.exec(text(cwd, `out/${name}`))?.[0], name).toBeUndefined()
-    return result
-  }
-  const races = (...more: string[]) => run('races', '--requests', 'flow.har', '--out', 'out', ...more)
+  // A process remembers private values. Searches, replays and the studio must each learn them themselves.
+  const [searches, replays] = [new Host(), new Host()]
+  for (const host of [searches, replays]) onTestFinished(host.end)
+  /** Returns a function that runs a command, and checks what it has printed and written. */
+  const checked =
+    (start: typeof seedbed) =>
+    async (...words: string[]) => {
+      const result = await start(words, cwd)
+      expect(result.stdout + result.stderr).not.toMatch(PRIVATE)
+      for (const name of readdirSync(join(cwd, 'out')))
+        expect(PRIVATE.exec(text(cwd, `out/${name}`))?.[0], name).toBeUndefined()
+      return result
+    }
+  const [run, alone] = [checked(replays.run), checked(seedbed)]
+  const races = (...more: string[]) =>
+    checked(searches.run)('races', '--requests', 'flow.har', '--out', 'out', ...more)
   const found = await races(
     ...(key === 'body.c' ? [] : ['--no-interrupt']),
     '--report',
@@ -70,17 +77,17 @@ async function searched(accepts: string, key = '"orders"') {
     'reproduced: same digest',
   )
   expect((await run('shrink', finding.file)).code).toBe(0)
-  await run('studio', finding.file, '--no-open', '--out', 'out/studio.html')
-  return { cwd, run, races, finding }
+  await alone('studio', finding.file, '--no-open', '--out', 'out/studio.html')
+  return { cwd, run, alone, races, replays, finding }
 }
 
 it(
   'replaces the values that a race does not need, so that it replays without the recording',
   { timeout: 600_000 },
   async () => {
-    const { cwd, run, finding } = await searched('true')
+    const { cwd, alone, finding } = await searched('true')
     rmSync(join(cwd, 'flow.har'))
-    const traced = await run(
+    const traced = await alone(
       'replay',
       finding.file,
       '--report',
@@ -95,7 +102,7 @@ it(
 
 it('refers to the values that a race needs', { timeout: 600_000 }, async () => {
   const accepts = `body.a === ${BODY.a / 2} * 2 && body.b.includes('é')`
-  const { cwd, run, races, finding } = await searched(accepts, 'body.c')
+  const { cwd, run, races, replays, finding } = await searched(accepts, 'body.c')
   expect(finding.requests[0].body).toMatch(
     /^\{"a":\{\{recorded-value-\d\}\},"b":"\{\{recorded-value-\d\|json\}\}"/,
   )
@@ -124,6 +131,7 @@ it('refers to the values that a race needs', { timeout: 600_000 }, async () => {
   expect(received[0]).toBe(JSON.stringify(BODY))
 
   writeFileSync(join(cwd, 'shop.cjs'), service(accepts, 'body.c + ":" + body.a'))
+  await replays.end()
   expect((await run('replay', finding.file)).stdout).toContain('differs')
   await run('replay', finding.file, '--json')
 })

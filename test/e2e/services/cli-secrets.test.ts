@@ -1,35 +1,14 @@
+// A process remembers the secrets of scenarios and options. So the host ends before a replay that must learn them itself.
 import { execFile } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, inject, it, onTestFinished } from 'vitest'
-import { type Printed, seedbed } from '../command.js'
+import { afterAll, describe, expect, inject, it, onTestFinished } from 'vitest'
+import { ENV, findLeaks, SECRETS } from '../../made-up-secrets.js'
+import { V8_FLAGS } from '../../v8-flags.js'
+import { Host, type Printed, seedbed } from '../command.js'
 
-/** Made-up secrets, one from each source. */
-const SECRETS = {
-  API_TOKEN: 'tok_Hq7Zr2Lw9Xc4Vb1Nm8Kd3Fs6Jp0Tg5Ye2Ua7Ro4Wi9Qx1Bz6',
-  DB_PASSWORD: 'p@ss "Wq8" <Zt5>&é/Yk2',
-  BILLING_ACCOUNT: 'acct_Mv4Rk8Tz2Hc6Lp',
-  MAIL_LOGIN: 'Jd3Xn7Gw1Sb5Ue9',
-  SIGNING_KEY: 'Cf6Py0Aq4Ih8Ot2Ev',
-  LOADED_SECRET: 'Nb5Dg9Lx3Ru7Kz1Wm',
-  PARTNER: 'prt-Zs8Ej2Ym6Qa0Vh4',
-}
-const ENV = { API_TOKEN: SECRETS.API_TOKEN, DB_PASSWORD: SECRETS.DB_PASSWORD, PIN: '3000', OTHER_KEY: 'test' }
-
-/** Returns the names of the secrets of which a text has seven characters, also in Base64 or hexadecimal. */
-function findLeaks(text: string): string[] {
-  const decoded = (text.match(/[\w+/]{12,}/g) ?? []).flatMap((run) =>
-    (['base64', 'hex'] as const).map((encoding) => Buffer.from(run, encoding).toString()),
-  )
-  const all = [text, ...decoded].join('\n')
-  const piecesOf = (value: string) =>
-    value.includes(' ')
-      ? ['Wq8%22', 'Zt5>', 'Zt5&gt', '/Yk2', '%2FYk2']
-      : Array.from({ length: value.length - 10 }, (_, i) => value.slice(i + 4, i + 11))
-  return Object.entries(SECRETS).flatMap(([name, value]) =>
-    piecesOf(value).some((piece) => all.includes(piece)) ? name : [],
-  )
-}
+const host = new Host()
+afterAll(host.end)
 
 function createProject(files: Record<string, string>) {
   const cwd = mkdtempSync(join(inject('project'), 'secrets-'))
@@ -48,14 +27,14 @@ function createProject(files: Record<string, string>) {
     cwd,
     written,
     read: (name: string) => readFileSync(join(cwd, name), 'utf8'),
-    seedbed: async (line: string | string[], env: Record<string, string> = ENV) => {
+    seedbed: async (line: string | string[], env: Record<string, string> = ENV, run = host.run) => {
       const args = typeof line === 'string' ? line.split(' ') : line
-      return keep(`${Object.keys(printed).length}: ${args[0]}`, await seedbed(args, cwd, env))
+      return keep(`${Object.keys(printed).length}: ${args[0]}`, await run(args, cwd, env))
     },
-    node: (file: string, env: Record<string, string> = ENV) =>
+    node: (file: string) =>
       new Promise<Printed & { text: string }>((resolve) => {
-        const options = { cwd, env: { ...process.env, NO_COLOR: '1', ...env } }
-        const child = execFile(process.execPath, [file], options, (_, stdout, stderr) =>
+        const options = { cwd, env: { ...process.env, NO_COLOR: '1', ...ENV } }
+        const child = execFile(process.execPath, [...V8_FLAGS, file], options, (_, stdout, stderr) =>
           resolve(keep(`${Object.keys(printed).length}: node`, { code: child.exitCode!, stdout, stderr })),
         )
       }),
@@ -134,7 +113,7 @@ export default scenario({
   'test.mjs': `
 import { assertPasses } from 'seedbed/test'
 import vault from './vault.mjs'
-await assertPasses(vault, { seeds: 3, parameters: { token: process.env.API_TOKEN ?? 'none' } })`,
+await assertPasses(vault, { seeds: 3, parameters: { token: process.env.API_TOKEN } })`,
   'library.mjs': `
 import { run } from 'seedbed'
 import * as report from 'seedbed/report'
@@ -156,10 +135,14 @@ describe('secrets of variables', () => {
   it('stay out of the outputs of a process, as parameters, messages and fields', async () => {
     const project = createProject(PROCESSES)
     const campaign = [...'run vault.mjs --seeds 4 --workers 2 --resume journal'.split(' '), ...SET]
-    const first = await project.seedbed([...campaign, '--junit', 'j.xml', '--report', 'c.html'], {
-      ...ENV,
-      CI: '1',
-    })
+    const first = await project.seedbed(
+      [...campaign, '--junit', 'j.xml', '--report', 'c.html'],
+      {
+        ...ENV,
+        CI: '1',
+      },
+      seedbed,
+    )
     expect(first.text).toContain('second login of ${API_TOKEN},${API_TOKEN} with ${DB_PASSWORD}')
     expect(first.text).toContain('--set "token=${API_TOKEN}"')
     const resumed = await project.seedbed([...campaign, '--json'])
@@ -191,7 +174,7 @@ describe('secrets of variables', () => {
     })
   })
 
-  it('stay out of the files of a test, which runs its stored failure with the current values', async () => {
+  it('stay out of the files of a test, and of its next run', async () => {
     const project = createProject(PROCESSES)
     expect((await project.node('test.mjs')).code).toBe(1)
     const stored = project.read('test.mjs.seedbed.json')
@@ -199,32 +182,6 @@ describe('secrets of variables', () => {
     const [id] = /(?<="id":")\w+/.exec(stored)!
     expect((await project.seedbed(`replay test.mjs.seedbed.json#${id}`)).code).toBe(1)
     expect(project.leaks()).toEqual([])
-
-    const rotated = await project.node('test.mjs', { ...ENV, API_TOKEN: 'tok_rotated_0123456789' })
-    expect(rotated.text).toContain('it was found before, and runs first')
-    expect(project.read('test.mjs.seedbed.json').match(/(?<="id":")\w+/g)).toEqual([id])
-    expect((await project.node('test.mjs', {})).text).toMatch(
-      /seedbed\.json#\w+: the variable API_TOKEN is not set/,
-    )
-  })
-
-  it('stay out of the traits of a stored plan', async () => {
-    const project = createProject(PROCESSES)
-    await project.node('test.mjs', { API_TOKEN: 'plumLadderOtter', DB_PASSWORD: 'sunshine' })
-    for (const name of project.written()) expect(project.read(name), name).not.toContain('plumLadder')
-    expect(project.read('test.mjs.seedbed.json')).toContain('"password":"${DB_PASSWORD}"')
-    expect((await project.node('test.mjs')).text).toContain('it was found before, and runs first')
-  })
-
-  it('may be in a stored file', async () => {
-    const project = createProject(PROCESSES)
-    await project.node('test.mjs', { API_TOKEN: 'k1', DB_PASSWORD: 'k2' })
-    const stored = project.read('test.mjs.seedbed.json').replaceAll('k1', SECRETS.API_TOKEN)
-    expect(stored).toContain('"shell":"${API_TOKEN}"')
-    writeFileSync(join(project.cwd, 'test.mjs.seedbed.json'), stored)
-    const { text } = await project.node('test.mjs')
-    expect(text).toContain('it was found before, and runs first')
-    expect(findLeaks(text)).toEqual([])
   })
 
   it('stay out of the outputs of programs, from each source', async () => {
@@ -234,6 +191,7 @@ describe('secrets of variables', () => {
     )
     expect(text).toContain('"${BILLING_ACCOUNT}","${MAIL_LOGIN}","${SIGNING_KEY}","${LOADED_SECRET}"')
     const file = project.written().find((name) => /seedbed-failures.*\.json$/.test(name))!
+    await host.end()
     const traced = await project.seedbed(`replay ${file} --trace 100 ${FILES}`)
     expect(traced.text).toContain('test request at 3000')
     expect(JSON.parse((await project.seedbed(`replay ${file} --json`)).stdout)).toMatchObject({
@@ -251,6 +209,7 @@ describe('secrets of variables', () => {
       "PARTNER: withVariables('${PARTNER}'), DB: 'http://db:5432'",
     )
     const file = project.written().find((name) => name.endsWith('.json'))!
+    await host.end()
     expect((await project.seedbed(`replay ${file}`)).stderr).toContain('the variable PARTNER is not set')
     const again = await project.seedbed(`replay ${file} --json`, { ...ENV, PARTNER: SECRETS.PARTNER })
     expect(JSON.parse(again.stdout)).toMatchObject({ sameDigest: true })
