@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
 import { lacksUnix } from '../host.js'
+import { NO_RELOADING } from './no-reloading.js'
 import { UserProject, type Shown } from './user-project.js'
 
 const right = readFileSync(join(root, 'test/e2e/fixtures/register.ts'), 'utf8')
@@ -17,12 +18,14 @@ import register from './register.js'
 simTest(register, { seeds: 60 })
 `
 
-const project = new UserProject()
+const project = new UserProject(NO_RELOADING)
 afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
 
+const IN_ONE_PROCESS = '--maxWorkers 1 --no-isolate'
+
 const replayOf = ({ text }: Shown) => /^ +replay +(.*)$/m.exec(text)![1]
-/** As `replayOf`, without the start of npx. */
-const quickReplayOf = (shown: Shown) => replayOf(shown).replace('npx ', 'node_modules/.bin/')
+const withoutNpx = (command: string) => command.replace('npx ', 'node_modules/.bin/')
+const quickReplayOf = (shown: Shown) => withoutNpx(replayOf(shown))
 const fileOf = ({ text }: Shown) => /^ +file +(.*)$/m.exec(text)![1]
 
 describe.skipIf(lacksUnix('a POSIX shell'))("a bug in a user's project", () => {
@@ -32,7 +35,7 @@ describe.skipIf(lacksUnix('a POSIX shell'))("a bug in a user's project", () => {
     expect(wrong).not.toBe(right)
     project.write('register.ts', wrong)
     project.write('register.test.ts', test)
-    found = await project.shell('node_modules/.bin/vitest run')
+    found = await project.shell('node_modules/.bin/vitest run', { SEEDBED_RELOAD: '' })
     // A file that an earlier version wrote is read too.
     project.write('released.test.ts', test)
     project.write('released.test.ts.seedbed.json', released)
@@ -57,7 +60,7 @@ describe.skipIf(lacksUnix('a POSIX shell'))("a bug in a user's project", () => {
     const seed = /^ +seed +(\d+)$/m.exec(found.text)![1]
     expect(command).toBe(`SEEDBED_SEED=${seed} npx vitest run register.test.ts`)
     project.write('fresh.test.ts', test.replace('seeds: 60', 'seeds: 1, from: 999, store: false, shrink: 0'))
-    const { code, text } = await project.shell(command.replace('register.test', 'fresh.test'))
+    const { code, text } = await project.shell(withoutNpx(command).replace('register.test', 'fresh.test'))
     rmSync(join(project.folder, 'fresh.test.ts'))
     expect([code, /^ +seed +(\d+)$/m.exec(text)?.[1]]).toEqual([1, seed])
     // There is no file for `seedbed replay`.
@@ -78,7 +81,9 @@ describe.skipIf(lacksUnix('a POSIX shell'))("a bug in a user's project", () => {
         { test: 'register', failure: { scenario: 'register', violation: { check: 'linearizable' } } },
       ],
     })
-    const again = await project.shell('node_modules/.bin/vitest run', { SEEDBED_SEEDS: '1' })
+    const again = await project.shell(`node_modules/.bin/vitest run ${IN_ONE_PROCESS}`, {
+      SEEDBED_SEEDS: '1',
+    })
     expect(again.code).toBe(1)
     expect(again.text).toMatch(/Tests +2 failed/)
     expect(again.text.match(/register violates linearizable/g)?.length).toBeGreaterThanOrEqual(2)
@@ -185,7 +190,7 @@ test('fails', async () => expect(await run(scenario, { seed: 1 })).not.toPass())
 `,
     )
     const { code, text } = await project.shell(
-      'node_modules/.bin/vitest run matchers.test.ts property.test.ts',
+      `node_modules/.bin/vitest run matchers.test.ts property.test.ts ${IN_ONE_PROCESS}`,
     )
     expect(text).toMatch(/Tests +2 failed \| 1 passed/)
     expect(text).toContain('register passes with seed 1')

@@ -5,10 +5,12 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
 import { lacksUnix } from '../host.js'
+import { warm } from './command.js'
 import { attachDebugger } from './debugger.js'
+import { NO_RELOADING } from './no-reloading.js'
 import { UserProject } from './user-project.js'
 
-const project = new UserProject()
+const project = new UserProject(NO_RELOADING)
 afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
 const seedbed = (args: string) => project.shell(`node_modules/.bin/seedbed ${args}`)
 
@@ -20,7 +22,7 @@ const FAILURE = 'seedbed-failures/*.min.json'
 describe.skipIf(lacksUnix('a POSIX shell'))('stored failures', () => {
   beforeAll(async () => {
     project.write('pay.ts', PAY)
-    await seedbed('run pay.ts --workers 1')
+    await warm(['run', 'pay.ts', '--workers', '1', '--bail'], project.folder, NO_RELOADING)
   })
 
   it('can be adopted into a test and replayed through it, and a renamed test is reported', async () => {
@@ -116,7 +118,7 @@ export default scenario({ name: 'bytes', servers: services({ db }), clients: cal
 import { ensure, scenario } from 'seedbed'
 import { assertPasses } from 'seedbed/test'
 const wrong = scenario({ name: 'wrong', servers: { count: 1, process: class {} }, duration: 1, checks: [ensure('never', () => false)] })
-for (let i = 0; i < 10; i++) test('wrong', () => assertPasses(wrong, { name: process.env.WHO + i, report: false }))`,
+for (let i = 0; i < 10; i++) test('wrong', () => assertPasses(wrong, { name: process.env.WHO + i, shrink: 0, report: false }))`,
     )
     project.write('.many.mjs.seedbed.json.lock', '')
     const ends = await Promise.all(['a', 'b'].map((WHO) => project.shell('node many.mjs', { WHO })))

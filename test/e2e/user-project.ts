@@ -34,7 +34,8 @@ function linkFiles(from: string, to: string): void {
 export class UserProject {
   readonly folder = realpathSync(mkdtempSync(join(tmpdir(), 'seedbed-user-')))
 
-  constructor() {
+  /** @param variables - for all its commands */
+  constructor(private readonly variables: Readonly<Record<string, string>> = {}) {
     const modules = join(this.folder, 'node_modules')
     const packed = join(inject('project'), 'node_modules/seedbed')
     linkFiles(packed, join(modules, 'seedbed'))
@@ -67,7 +68,7 @@ export class UserProject {
     const clean = Object.entries(process.env).filter(
       ([name]) => !/^(VITEST|NODE_|npm_lifecycle_|TEST$|MODE$|DEV$|PROD$|SSR$)/.test(name),
     )
-    const own = { ...Object.fromEntries(clean), NO_COLOR: '1', CI: '1', ...env }
+    const own = { ...Object.fromEntries(clean), NO_COLOR: '1', CI: '1', ...this.variables, ...env }
     return new Promise((resolve) => {
       const child = exec(
         command,
