@@ -1,12 +1,21 @@
-import { existsSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { root } from '../../../scripts/entries.mjs'
 import { linkFolder } from '../../host.js'
 import { UserProject } from '../user-project.js'
 
-const FILES = {
-  'vitest.config.js': "export default { resolve: { alias: { '@lock': process.cwd() + '/lock.js' } } }",
+/** All cases run in one process. A line separates their outputs, and each has its own copy of `MODULES`. */
+const SETTINGS = {
+  'vitest.config.js': `export default {
+    resolve: { alias: { '@lock': process.cwd() + '/lock.js' } },
+    test: { isolate: false, maxWorkers: 1, testTimeout: 300_000, disableConsoleIntercept: true, setupFiles: 'heading.js' },
+  }`,
+  'heading.js': `import { expect } from 'vitest'
+    for (const print of [console.log, console.error]) print('== ' + expect.getState().testPath)`,
+}
+
+const MODULES = {
   'lock.js': 'let holder\nexport const claim = (id) => (holder ??= id)',
   'vote.js': 'export class Vote { constructor(term) { this.term = term } }',
   'drawn.js':
@@ -41,15 +50,19 @@ const options = { seeds: 2, store: false }
 simTest('waits', lock, options, async (sim) => expect(await sim.advance(5)).toBeUndefined())
 simTest.each([10, 20])('waits %d ms', () => lock, options, (sim, ms) => sim.advance(ms))`
 
-/** Each case has a test file, its result and its output. */
+/** Each case has a test file, its result and its output, which begins with the status of each test. */
 const CASES: Record<string, [test: string, passes: boolean, output: RegExp]> = {
   'a variable behind an alias of the runner': [
     toTest("import { claim } from '@lock'", "({ id, note }) => note('holder', claim(id))"),
     false,
     /violates shared-state: holder of lock.js carries data between servers/,
   ],
-  'a variable in scripted tests': [toScriptedTests('claim(id)'), false, /3 failed[^]*violates shared-state/],
-  'scripted tests without one': [toScriptedTests('id'), true, /^(?![^]*not examined)[^]*3 passed/],
+  'a variable in scripted tests': [
+    toScriptedTests('claim(id)'),
+    false,
+    /^failed failed failed\n[^]*violates shared-state/,
+  ],
+  'scripted tests without one': [toScriptedTests('id'), true, /^passed passed passed\n(?![^]*not examined)/],
   'an external service': [
     toTest('', "({ note }) => note('total', ++bank.total)"),
     true,
@@ -105,21 +118,48 @@ const CASES: Record<string, [test: string, passes: boolean, output: RegExp]> = {
   ],
 }
 
+const cases = Object.entries(CASES).map(([name, [test, passes, output]], i) => ({
+  name,
+  test,
+  passes,
+  output,
+  folder: `case-${i}`,
+}))
+
 let project: UserProject
-beforeAll(() => {
+let outputs: string[]
+beforeAll(async () => {
   project = new UserProject()
   linkFolder(`${root}node_modules/@swc`, `${project.folder}/node_modules/@swc`)
-  for (const [file, text] of Object.entries(FILES)) project.write(file, text)
+  for (const [file, text] of Object.entries({ ...SETTINGS, ...MODULES })) project.write(file, text)
+  for (const { folder, test } of cases) {
+    mkdirSync(join(project.folder, folder))
+    for (const [file, text] of Object.entries({ ...MODULES, 'a.test.js': test }))
+      project.write(`${folder}/${file}`, text)
+  }
+  const { text } = await project.shell(
+    'node_modules/.bin/vitest run --reporter json --outputFile results.json',
+  )
+  outputs = text.split(/^== /m)
 })
 afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
 
-it.each(Object.entries(CASES))('the test for shared state handles %s', async (_, [test, passes, output]) => {
-  project.write('a.test.js', test)
-  const { code, text } = await project.shell('node_modules/.bin/vitest run --testTimeout 300000')
-  expect(text).toMatch(output)
-  expect(code === 0, text).toBe(passes)
-  expect(existsSync(join(project.folder, 'connected'))).toBe(false)
-})
+it.each(cases.map((one) => [one.name, one] as const))(
+  'the test for shared state handles %s',
+  (_, { folder, passes, output }) => {
+    const isOwn = (path: string): boolean => path.startsWith(`${project.folder}/${folder}/`)
+    const { status, assertionResults: tests } = JSON.parse(project.read('results.json')).testResults.find(
+      ({ name }: any) => isOwn(name),
+    )
+    const printed = outputs.filter(isOwn)
+    expect(printed).toHaveLength(2)
+    const statuses = tests.map((test: any) => test.status).join(' ')
+    const text = [statuses, ...printed, ...tests.flatMap((test: any) => test.failureMessages)].join('\n')
+    expect(text).toMatch(output)
+    expect(status === 'passed', text).toBe(passes)
+    expect(existsSync(join(project.folder, 'connected'))).toBe(false)
+  },
+)
 
 it('the test for shared state ignores a preloaded compiler, such as tsx', async () => {
   project.write(
