@@ -2,6 +2,7 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { folder, seedbed, struckAt } from './command.js'
+import { NO_RELOADING } from './no-reloading.js'
 
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
@@ -26,7 +27,7 @@ export default scenario({ name: '${name}', servers: { count: 1, process: Server 
 }
 
 const run = (file: string, ...more: string[]) =>
-  seedbed(['run', file, '--seed', '1', '--no-shrink', ...more], cwd)
+  seedbed(['run', file, '--seed', '1', '--no-shrink', ...more], cwd, NO_RELOADING)
 
 describe('seedbed run with a scenario that would terminate the process', () => {
   it.concurrent.each([

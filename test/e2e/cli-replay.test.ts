@@ -2,13 +2,18 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { failing, folder, objects, seedbed, text, warm } from './command.js'
+import { NO_RELOADING } from './no-reloading.js'
 
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
+/** Stores the failure of seed 4 in a folder, and returns the result of its run. */
+const fail = async (out: string) =>
+  objects(await warm(failing(out, '--seed', '4', '--no-shrink', '--json'), cwd, NO_RELOADING))[0]
+
 describe('seedbed replay', () => {
   it.concurrent('reproduces a failure in a new process: same digest, same violation', async () => {
-    const [found] = objects(await warm(failing('again', '--seed', '4', '--json'), cwd))
+    const found = await fail('again')
     const [{ file, check, message, at, node }] = found.failures
     const again = await seedbed(['replay', file, '--json'], cwd)
     expect(again.code).toBe(1)
@@ -23,13 +28,13 @@ describe('seedbed replay', () => {
   })
 
   it.concurrent('resolves the scenario relative to the failure file, from any working directory', async () => {
-    await warm(failing('deep/er', '--seed', '4'), cwd)
+    await fail('deep/er')
     const { code, stdout } = await warm(['replay', join(cwd, 'deep/er/pings-seed-4.json')], '/')
     expect({ code, same: stdout.includes('same digest') }).toEqual({ code: 1, same: true })
   })
 
   it.concurrent('passes after the code is fixed, and names the first event that differs', async () => {
-    const [{ failures }] = objects(await warm(failing('fixed', '--seed', '4', '--json'), cwd))
+    const { failures } = await fail('fixed')
     const path = join(cwd, failures[0].file)
     writeFileSync(path, text(path).replace('"limit":5', '"limit":1000000'))
     const [result] = objects(await warm(['replay', path, '--json'], cwd))
@@ -42,7 +47,7 @@ describe('seedbed replay', () => {
   })
 
   it.concurrent('names the entries of an edited plan that have no effect', async () => {
-    const [{ failures }] = objects(await warm(failing('edited', '--seed', '4', '--json'), cwd))
+    const { failures } = await fail('edited')
     const path = join(cwd, failures[0].file)
     const hint = 'the plan has entries without effect: the 1000th message from n1 to n2 is lost'
     expect((await warm(['replay', path], cwd)).stdout).not.toContain('without effect')

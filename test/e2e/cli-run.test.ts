@@ -3,9 +3,12 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { lacksUnix } from '../host.js'
 import { failing, folder, objects, seedbed, struckAt, text, warm } from './command.js'
+import { NO_RELOADING } from './no-reloading.js'
 
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
+
+const quick = (args: readonly string[]) => warm(args, cwd, NO_RELOADING)
 
 it('in CI, a failed campaign names a command that needs only the seed', async () => {
   const args = [
@@ -19,7 +22,7 @@ it('in CI, a failed campaign names a command that needs only the seed', async ()
     '2',
     '--no-shrink',
   ]
-  const { stdout } = await seedbed([...args, '--workers', '1', '--out', 'in-ci'], cwd, { CI: '1' })
+  const { stdout } = await warm([...args, '--workers', '1', '--out', 'in-ci'], cwd, { CI: '1' })
   const [, command] = /^ +rerun +npx seedbed (.*)$/m.exec(stdout)!
   expect(command).toMatch(/^run work-queue-stalled --seed [56] --set tolerated=false$/)
   const again = await warm([...command.split(' '), '--no-shrink', '--out', 'in-ci'], cwd)
@@ -59,7 +62,7 @@ describe('seedbed run --seed', () => {
   })
 
   it.concurrent('prints the check, time, node, plan and replay command of a failure', async () => {
-    const { code, stdout } = await warm(failing('one', '--seed', '3'), cwd)
+    const { code, stdout } = await quick(failing('one', '--seed', '3'))
     expect(code).toBe(1)
     expect(stdout).toMatch(
       /violated {2}few-pings\n +n\d received more than 5 pings\n +when +at [\d.]+ ms, on n\d/,
@@ -72,11 +75,11 @@ describe('seedbed run --seed', () => {
 
   it.concurrent('distinguishes undecided runs from passed ones', async () => {
     const args = ['run', 'pings.ts', '--seed', '1', '--set', 'events=20']
-    const { code, stdout } = await warm(args, cwd)
+    const { code, stdout } = await quick(args)
     expect(code).toBe(3)
     expect(stdout).toMatch(/undecided/)
     expect(stdout).not.toMatch(/passed/)
-    const [result] = objects(await warm([...args, '--json'], cwd))
+    const [result] = objects(await quick([...args, '--json']))
     expect(result).toMatchObject({
       passed: 0,
       failed: 0,
@@ -86,7 +89,11 @@ describe('seedbed run --seed', () => {
   })
 
   it.concurrent("sends the scenario's own output to stderr with --json", async () => {
-    const printed = await seedbed(['run', 'pings.ts', '--seed', '1', '--set', 'talk=true', '--json'], cwd)
+    const printed = await seedbed(
+      ['run', 'pings.ts', '--seed', '1', '--set', 'talk=true', '--json'],
+      cwd,
+      NO_RELOADING,
+    )
     expect(objects(printed)).toHaveLength(1)
     expect(printed.stderr).toContain('a scenario talks')
   })
@@ -96,7 +103,7 @@ describe('seedbed run --seeds', () => {
   it.concurrent('has the same verdicts and digests with any number of threads', async () => {
     const campaign = async (workers: string) => {
       const args = ['run', 'pings.ts', '--seeds', '24', '--from', '10', '--set', 'limit=70', '--json']
-      const [result] = objects(await warm([...args, '--workers', workers, '--out', `by-${workers}`], cwd))
+      const [result] = objects(await quick([...args, '--workers', workers, '--out', `by-${workers}`]))
       const failures = JSON.stringify(result.failures).replaceAll(`by-${workers}/`, '')
       return { ...result, failures, wallMs: 0 }
     }
@@ -115,7 +122,7 @@ describe('seedbed run --seeds', () => {
   })
 
   it.concurrent('writes at most 20 failure files, but counts all failures', async () => {
-    const printed = await warm(failing('many', '--seeds', '30', '--json', '--workers', '1'), cwd)
+    const printed = await quick(failing('many', '--seeds', '30', '--json', '--workers', '1', '--no-shrink'))
     const [{ failed, failures }] = objects(printed)
     expect(printed.code).toBe(1)
     expect(failed).toBe(30)
@@ -125,8 +132,14 @@ describe('seedbed run --seeds', () => {
   })
 
   it.concurrent('is undecided when a required state was never reached, and names it', async () => {
-    const args = ['run', 'pings.ts', '--set', 'moon=true', '--workers', '1']
-    const { code, stdout } = await warm([...args, '--seeds', '5'], cwd)
+    // A thousand further seeds run, so each must be tiny.
+    writeFileSync(
+      join(cwd, 'moon.mjs'),
+      `import { scenario, sometimes } from 'seedbed'
+      const states = [sometimes('the moon was reached', () => ({}))]
+      export default scenario({ name: 'moon', servers: { count: 1, process: class {} }, duration: 10, checks: [], sometimes: states })`,
+    )
+    const { code, stdout } = await warm(['run', 'moon.mjs', '--seeds', '5', '--workers', '1'], cwd)
     expect(code).toBe(3)
     expect(stdout).toContain("untested: ['unreached-state:the moon was reached']")
     expect(stdout).toMatch(/\d further seeds ran[^]*5 of 5 runs passed, 1 gap/)
@@ -169,7 +182,7 @@ describe('seedbed run --seeds', () => {
   })
 
   it.concurrent('prints tables within 80 columns, without colour codes if colours are off', async () => {
-    const { stdout } = await warm(['run', 'pings.ts', '--seeds', '10', '--workers', '1'], cwd)
+    const { stdout } = await quick(['run', 'pings.ts', '--seeds', '10', '--workers', '1'])
     expect(stdout).toMatch(/10 of 10 runs passed/)
     expect(Math.max(...stdout.split('\n').map((line) => line.length))).toBeLessThanOrEqual(80)
     expect(stdout).not.toContain('\u001b[')
@@ -180,7 +193,7 @@ describe('seedbed run --seeds', () => {
       join(cwd, 'two.ts'),
       "import pings from './pings.ts'\nexport const a = pings\nexport const b = { ...pings, name: 'b' }",
     )
-    const [result] = objects(await warm(['run', 'two.ts#b', '--seed', '1', '--json'], cwd))
+    const [result] = objects(await quick(['run', 'two.ts#b', '--seed', '1', '--json']))
     expect(result.scenario).toBe('b')
   })
 

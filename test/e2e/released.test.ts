@@ -31,7 +31,8 @@ describe('seedbed run --resume with a journal from an earlier release', () => {
     'journal-2.0.0',
   ])('skips the seeds recorded in %s, and runs the rest', async (journal) => {
     copyFileSync(join(released, journal), join(cwd, journal))
-    const printed = await warm(['run', 'raft-kv', '--seeds', '42', '--resume', journal, '--json'], cwd)
+    const args = ['run', 'raft-kv', '--seeds', '42', '--workers', '1', '--resume', journal, '--json']
+    const printed = await warm(args, cwd)
     expect(objects(printed)[0]).toMatchObject({ runs: 42, known: 40, passed: 42 })
   })
 
