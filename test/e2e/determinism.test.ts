@@ -20,7 +20,8 @@ const load = {
 /** Returns code that runs a scenario with two seeds and returns their digests. */
 const digests = `async (name = 'raft-kv') => {
   const scenario = scenarios.find((candidate) => candidate.name === name)
-  const runs = [1, 42].map((seed) => run(scenario, { seed }))
+  const parameters = name === 'raft-kv' ? { seconds: 8, operations: 15 } : {}
+  const runs = [1, 42].map((seed) => run(scenario, { seed, parameters }))
   return (await Promise.all(runs)).map(({ digest }) => digest)
 }`
 /** One system of each kind: calls with retries, transactions and messages. */
@@ -29,7 +30,7 @@ const services = ['resilient-calls', 'bank', 'saga-choreographed']
 describe('a seeded run of the packed library', () => {
   const program = `${load.module}
     const first = await (${digests})()
-    for (let seed = 1000; seed < 1010; seed++) await run(raftKv, { seed, parameters: { seconds: 2 } })
+    for (let seed = 1000; seed < 1010; seed++) await run(raftKv, { seed, parameters: { seconds: 2, operations: 5 } })
     console.log(JSON.stringify([first, await (${digests})()]))`
   const [expected, later] = printed('module', program) as string[][]
 
