@@ -129,14 +129,12 @@ export async function ownEntries(): Promise<Record<string, unknown>> {
     // Node 22 before 22.12 cannot load ES modules on demand, and `require` of an ES module bypasses the loader of Yarn's Plug'n'Play.
     if (!process.features.require_module || process.versions.pnp !== undefined)
       entries[name] = await import(name)
-    else {
-      const path = fileURLToPath(import.meta.resolve(name))
+    else
       Object.defineProperty(entries, name, {
         enumerable: true,
         configurable: true,
-        get: () => require(path) as unknown,
+        get: () => require(fileURLToPath(import.meta.resolve(name))) as unknown,
       })
-    }
   }
   return entries
 }

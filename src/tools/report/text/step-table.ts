@@ -5,7 +5,7 @@ import type { Explanation } from '../causes/explanation.js'
 import { type Row, buildRows } from '../causes/rows.js'
 import { groupBy } from '../values.js'
 import { describeFold, formatLocalTimes, formatTimeColumn, createTimeFormatter } from './times.js'
-import { measureWidth, wrapWithIndent } from './width.js'
+import { measureWidth, wrapUnconcealed, wrapWithIndent } from './width.js'
 
 const GAP = '  '
 const VIOLATION_MARK = '✗'
@@ -130,7 +130,12 @@ function chooseTriggerWidth(all: readonly Cells[], room: number): number {
       const isMisaligned = change !== '' && compact > width
       // Message content gets a quarter of the weight, because state changes are more informative.
       const shown = change.length + (usual <= width ? (usual - compact) / 4 : 0)
-      return sum + layOutRow(cells, width, room).length + (isMisaligned ? 1 : 0) - shown / Math.min(room, 200)
+      return (
+        sum +
+        layOutRow(cells, width, room, wrapUnconcealed).length +
+        (isMisaligned ? 1 : 0) -
+        shown / Math.min(room, 200)
+      )
     }, 0)
   const fitting = [...widths].filter(
     (width) => width > MIN_TRIGGER_WIDTH && width <= MAX_TRIGGER_SHARE * room,
@@ -141,18 +146,22 @@ function chooseTriggerWidth(all: readonly Cells[], room: number): number {
 }
 
 /** Returns the lines of a row. No text is cut: a long trigger gets its own line, and a long change continues on the next one. */
-function layOutRow({ trigger, change, place }: Cells, triggerWidth: number, room: number): string[] {
+function layOutRow(
+  { trigger, change, place }: Cells,
+  triggerWidth: number,
+  room: number,
+  wrap = wrapWithIndent,
+): string[] {
   const triggerWithin = (width: number): string =>
     measureWidth(trigger[0]) <= width ? trigger[0] : trigger[1]
   const indent = triggerWidth + GAP.length
   // In a very narrow terminal, let the row overflow instead of losing text.
   const rest = Math.max(room - getLocationWidth(place), indent + MIN_TRIGGER_WIDTH)
   const text = change(rest - indent)
-  if (text === '') return wrapWithIndent('', triggerWithin(rest), rest)
+  if (text === '') return wrap('', triggerWithin(rest), rest)
   const first = pad(triggerWithin(triggerWidth) + GAP, indent)
-  if (measureWidth(first) === indent || measureWidth(first + text) <= rest)
-    return wrapWithIndent(first, text, rest)
-  return [...wrapWithIndent('', triggerWithin(room), room), ...wrapWithIndent(' '.repeat(indent), text, rest)]
+  if (measureWidth(first) === indent || measureWidth(first + text) <= rest) return wrap(first, text, rest)
+  return [...wrap('', triggerWithin(room), room), ...wrap(' '.repeat(indent), text, rest)]
 }
 
 const getLocationWidth = (place: string): number => (place === '' ? 0 : measureWidth(place) + GAP.length)

@@ -24,10 +24,14 @@ export function wrapLine(line: string, width: number): string[] {
 }
 
 /** Breaks a text into lines, between effects, fields or words if possible. Further lines are indented. */
-export function wrapWithIndent(head: string, text: string, width: number): string[] {
+export const wrapWithIndent = (head: string, text: string, width: number): string[] =>
+  wrapUnconcealed(head, concealSecrets(text), width)
+
+/** Does the same for lines that are only counted. The filter of secrets reads the whole environment at each call. */
+export function wrapUnconcealed(head: string, text: string, width: number): string[] {
   const lines: string[] = []
   let margin = head
-  let rest = concealSecrets(text)
+  let rest = text
   for (let room = width - margin.length; rest.length > room && room > 0; room = width - margin.length) {
     const gaps = [' ⇒ ', ' · ', ', ', ' '].map((mark) => rest.lastIndexOf(mark, room - 1) + mark.indexOf(' '))
     const end = gaps.find((gap) => gap > room * 0.6) ?? room
