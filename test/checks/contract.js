@@ -9,6 +9,7 @@ import { judgeCampaign } from 'seedbed/campaign'
 import * as check from 'seedbed/check'
 import * as explore from 'seedbed/explore'
 import * as lab from 'seedbed/lab'
+import { campaign } from 'seedbed/search'
 
 const shop = (env) => ({
   start: () => env.note('opened', 1),
@@ -33,11 +34,13 @@ const parts = {
 }
 
 let lastScenario
+let lastGaps
 
 /** A state or an answer that a check needs and never gets fails a campaign. */
 async function verdictOf(given) {
   lastScenario = given
-  const { verdict, reached } = await run(given, { seed: 1 })
+  const { verdict, reached, gaps } = await run(given, { seed: 1 })
+  lastGaps = gaps
   const isIdle = given.options({}).sometimes.some(({ name }) => !reached.includes(name))
   return verdict === 'pass' && isIdle ? 'idle' : verdict
 }
@@ -271,6 +274,8 @@ async function isWarned(way, judge) {
   const { length } = warn.mock.calls
   warn.mockRestore()
   if (lastScenario === undefined) return length > 0
+  // `judgeCampaign` would run 1,000 further seeds to close a gap.
+  if (lastGaps && (await campaign(lastScenario, { seeds: 100 })).gaps) return true
   const { verdict, warnings, result } = await judgeCampaign(lastScenario, { seeds: 1 })
   return verdict !== 'pass' || warnings.length > 0 || result.notExamined?.length > 0
 }
@@ -281,12 +286,16 @@ export function contractSuite(ways, tag) {
     const form = forms[name]
     const judgeOf = (source, writing = 'plain') => written(writing, source, form.violation)
 
+    /** Returns the outcome of each mistake. */
     async function expectEqualVerdicts(way, others) {
+      const outcomes = {}
       for (const [mistake, source] of Object.entries(mistakes)) {
         const plain = await outcomeOf(way, await judgeOf(source))
         for (const writing of others)
           expect(await outcomeOf(way, await judgeOf(source, writing)), `${mistake}, ${writing}`).toBe(plain)
+        outcomes[mistake] = plain
       }
+      return outcomes
     }
 
     it.each(Object.entries(ofForm))(
@@ -303,12 +312,11 @@ export function contractSuite(ways, tag) {
       'given to "%s" never passes silently with a malformed return value, and keeps its verdict when minified or instrumented',
       { tags: [tag] },
       async (_, way) => {
-        await expectEqualVerdicts(way, ['minified', 'instrumented'])
+        const outcomes = await expectEqualVerdicts(way, ['minified', 'instrumented'])
         const silent = []
         for (const [mistake, source] of Object.entries(mistakes)) {
-          const judge = await judgeOf(source)
-          const passes = !form.allows?.includes(mistake) && (await outcomeOf(way, judge)) === 'pass'
-          if (passes && !(await isWarned(way, judge))) silent.push(mistake)
+          const passes = !form.allows?.includes(mistake) && outcomes[mistake] === 'pass'
+          if (passes && !(await isWarned(way, await judgeOf(source)))) silent.push(mistake)
         }
         expect(silent).toEqual([])
       },
