@@ -9,7 +9,7 @@ import { judgeCampaign } from 'seedbed/campaign'
 import * as check from 'seedbed/check'
 import * as explore from 'seedbed/explore'
 import * as lab from 'seedbed/lab'
-import { campaign } from 'seedbed/search'
+import { limitFurtherSeeds } from '../further-seeds.js'
 
 const shop = (env) => ({
   start: () => env.note('opened', 1),
@@ -34,13 +34,11 @@ const parts = {
 }
 
 let lastScenario
-let lastGaps
 
 /** A state or an answer that a check needs and never gets fails a campaign. */
 async function verdictOf(given) {
   lastScenario = given
-  const { verdict, reached, gaps } = await run(given, { seed: 1 })
-  lastGaps = gaps
+  const { verdict, reached } = await run(given, { seed: 1 })
   const isIdle = given.options({}).sometimes.some(({ name }) => !reached.includes(name))
   return verdict === 'pass' && isIdle ? 'idle' : verdict
 }
@@ -274,8 +272,6 @@ async function isWarned(way, judge) {
   const { length } = warn.mock.calls
   warn.mockRestore()
   if (lastScenario === undefined) return length > 0
-  // `judgeCampaign` would run 1,000 further seeds to close a gap.
-  if (lastGaps && (await campaign(lastScenario, { seeds: 100 })).gaps) return true
   const { verdict, warnings, result } = await judgeCampaign(lastScenario, { seeds: 1 })
   return verdict !== 'pass' || warnings.length > 0 || result.notExamined?.length > 0
 }
@@ -312,6 +308,7 @@ export function contractSuite(ways, tag) {
       'given to "%s" never passes silently with a malformed return value, and keeps its verdict when minified or instrumented',
       { tags: [tag] },
       async (_, way) => {
+        limitFurtherSeeds()
         const outcomes = await expectEqualVerdicts(way, ['minified', 'instrumented'])
         const silent = []
         for (const [mistake, source] of Object.entries(mistakes)) {

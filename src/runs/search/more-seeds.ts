@@ -10,7 +10,7 @@ import { findTimerGaps } from './long/timer-gaps.js'
 import { findSettledGaps } from './operation-gaps.js'
 
 /** The limits for further seeds: their work, and their smallest and largest number. */
-const MORE_SEEDS = { work: 1_000_000, least: 100, most: 1000 }
+export const MORE_SEEDS = { work: 1_000_000, least: 100, most: 1000 }
 
 /** The number for a story with `furtherFaults`, each of whose seeds makes many runs. */
 const MORE_STORY_SEEDS = 20

@@ -1,10 +1,13 @@
 // @module-tag long
-import { describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
 import { at, callers, type Check, ensure, type Env, scenario, story } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { reachesAll } from 'seedbed/check'
 import { ADDED_REQUESTS_HINT } from '../../../src/runs/run/recovery-load.js'
 import { createViolationMatcher } from '../../../src/runs/search/shrink/same-violation.js'
+import { limitFurtherSeeds } from '../../further-seeds.js'
+
+beforeEach(limitFurtherSeeds)
 
 /** Sends each request to its peers, which then share its object. It rejects `lock`. */
 class Replica {

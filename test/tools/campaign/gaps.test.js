@@ -1,13 +1,14 @@
 // @module-tag long
 // Each gap has a test that leaves it, and a similar one that passes.
 import * as fc from 'fast-check'
-import { describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
 import { at, callers, ensure, nemesis, scenario, services, sometimes, story, variant } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { explore, worldModel } from 'seedbed/explore'
 import { holds, planFor } from 'seedbed/fast-check'
 import { campaign } from 'seedbed/search'
 import { findOperationGaps } from '../../../src/runs/search/operation-gaps.js'
+import { limitFurtherSeeds } from '../../further-seeds.js'
 
 const entriesOf = ({ reasons }) => reasons.map(({ kind, gap }) => (gap ? `${gap.code}:${gap.subject}` : kind))
 const judged = async (one, options) => entriesOf(await judgeCampaign(one, { seeds: 3, ...options }))
@@ -45,6 +46,8 @@ describe('a required state', () => {
 })
 
 describe('the option untested', () => {
+  beforeEach(limitFurtherSeeds)
+
   const never = single(lucky, { sometimes: [below(0)] })
 
   it('allows exactly one gap, also in a variant', async () => {
@@ -113,6 +116,8 @@ describe('a long timer', () => {
 })
 
 describe('operations', () => {
+  beforeEach(limitFurtherSeeds)
+
   const shop = (serve, parts) =>
     scenario({
       name: 'shop',

@@ -1,13 +1,16 @@
 // @module-tag long
 // A check, a fault or an option that did nothing is a gap. Each case has a similar one without a gap.
 import * as fc from 'fast-check'
-import { describe, expect, it, vi } from 'vitest'
+import { beforeEach, describe, expect, it, vi } from 'vitest'
 import { at, callers, embed, ensure, run, scenario, services, settles, sometimes, story } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { holds, planFor, workloadFor } from 'seedbed/fast-check'
 import { raft, raftClient, raftInvariants } from 'seedbed/protocols/raft'
 import { campaign, summarize } from 'seedbed/search'
 import { reloading } from '../../../src/runs/search/internal.js'
+import { limitFurtherSeeds } from '../../further-seeds.js'
+
+beforeEach(limitFurtherSeeds)
 
 const entryOf = ({ code, subject }) => `${code}:${subject}`
 async function gapsOf(one) {

@@ -24,6 +24,7 @@ import { Repetition } from '../../../src/runs/search/probes/repeat.js'
 import { assertPasses, type SimulationFailure } from 'seedbed/test'
 import { getVerdictReasons, deriveVerdict } from '../../../src/runs/search/verdict.js'
 import { main } from '../../../src/tools/cli/program.js'
+import { limitFurtherSeeds } from '../../further-seeds.js'
 
 /** A case, its verdict with the kinds of its reasons, and the call that judges it. */
 type Rule = readonly [name: string, expected: string, judge: () => Promise<string>, tag?: 'long']
@@ -100,6 +101,7 @@ describe.each(Object.entries(RULES))('the verdict of %s', (_, rules) => {
 const home = process.cwd()
 let project: string
 beforeEach(() => {
+  limitFurtherSeeds()
   project = mkdtempSync(join(tmpdir(), 'seedbed-verdicts-'))
   process.chdir(project)
   writeFileSync('package.json', '{}')
