@@ -26,11 +26,11 @@ const DIVERGENCE_LOOKBACK_EVENTS = 16
  * @example
  * ```ts
  * import { run } from 'seedbed'
- * import { raftKv } from 'seedbed/scenarios'
+ * import { paxosRegisters } from 'seedbed/scenarios'
  * import { partingOfRuns } from 'seedbed/trace'
- * const first = await run(raftKv, { seed: 7, trace: true })
+ * const first = await run(paxosRegisters, { seed: 7, trace: true })
  * const plan = { ...first.plan, losses: [{ link: 'n1>n2', n: 3 }] }
- * const changed = await run(raftKv, { seed: 7, plan, trace: true })
+ * const changed = await run(paxosRegisters, { seed: 7, plan, trace: true })
  * partingOfRuns(first, changed).other?.kind // => 'drop'
  * ```
  * @public

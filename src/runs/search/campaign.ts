@@ -139,8 +139,8 @@ const SEEDS_PER_BATCH = 10
  * @example
  * ```ts
  * import { campaign } from 'seedbed/search'
- * import { raftKv } from 'seedbed/scenarios'
- * const { passed } = await campaign(raftKv, { seeds: 3 })
+ * import { shop } from 'seedbed/scenarios'
+ * const { passed } = await campaign(shop, { seeds: 3 })
  * passed // => 3
  * ```
  * @public

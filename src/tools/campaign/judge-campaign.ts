@@ -75,8 +75,8 @@ const OPTION_RULES: Record<keyof JudgeOptions, OptionRule> = {
  * @example
  * ```ts
  * import { judgeCampaign } from 'seedbed/campaign'
- * import { raftKv } from 'seedbed/scenarios'
- * const { verdict } = await judgeCampaign(raftKv, { seeds: 3 })
+ * import { shop } from 'seedbed/scenarios'
+ * const { verdict } = await judgeCampaign(shop, { seeds: 3 })
  * verdict // => 'pass'
  * ```
  * @public

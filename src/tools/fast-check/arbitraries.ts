@@ -33,8 +33,8 @@ interface TrialOptions {
  * ```ts
  * import * as fc from 'fast-check'
  * import { holds, planFor } from 'seedbed/fast-check'
- * import { raftElections } from 'seedbed/scenarios'
- * await fc.assert(fc.asyncProperty(planFor(raftElections), holds), { numRuns: 3 })
+ * import { shop } from 'seedbed/scenarios'
+ * await fc.assert(fc.asyncProperty(planFor(shop), holds), { numRuns: 3 })
  * ```
  * @public
  */
@@ -81,8 +81,8 @@ export function workloadFor(
  * ```ts
  * import * as fc from 'fast-check'
  * import { runOf } from 'seedbed/fast-check'
- * import { raftElections } from 'seedbed/scenarios'
- * const ends = fc.asyncProperty(runOf(raftElections), async (trial) => (await trial.run()).virtualMs >= 1000)
+ * import { shop } from 'seedbed/scenarios'
+ * const ends = fc.asyncProperty(runOf(shop), async (trial) => (await trial.run()).virtualMs >= 1000)
  * await fc.assert(ends, { numRuns: 2 })
  * ```
  * @public

@@ -22,8 +22,8 @@ import { sanitizeText } from '../report/text/safe-text.js'
  * ```ts
  * import * as fc from 'fast-check'
  * import { holds, planFor } from 'seedbed/fast-check'
- * import { raftElections } from 'seedbed/scenarios'
- * await fc.assert(fc.asyncProperty(planFor(raftElections), holds), { numRuns: 2 })
+ * import { shop } from 'seedbed/scenarios'
+ * await fc.assert(fc.asyncProperty(planFor(shop), holds), { numRuns: 2 })
  * ```
  * @public
  */
@@ -39,8 +39,8 @@ export async function holds(trial: Trial): Promise<void> {
  * ```ts
  * import * as fc from 'fast-check'
  * import { passes, workloadFor } from 'seedbed/fast-check'
- * import { raftElections } from 'seedbed/scenarios'
- * await passes(fc.sample(workloadFor(raftElections), 1)[0]) // => true
+ * import { shop } from 'seedbed/scenarios'
+ * await passes(fc.sample(workloadFor(shop), 1)[0]) // => true
  * ```
  * @public
  */

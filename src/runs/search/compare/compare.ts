@@ -147,8 +147,8 @@ export interface Comparison {
  * @example
  * ```ts
  * import { compare } from 'seedbed/search'
- * import { raftKv } from 'seedbed/scenarios'
- * const { sides } = await compare(raftKv, { by: 'servers', values: [3, 5], seeds: 2 })
+ * import { paxosRegisters } from 'seedbed/scenarios'
+ * const { sides } = await compare(paxosRegisters, { by: 'servers', values: [3, 5], seeds: 2 })
  * sides.map(({ passed }) => passed) // => [2, 2]
  * ```
  * @public

@@ -127,8 +127,8 @@ export interface Verification {
  * @example
  * ```ts
  * import { verifyRun } from 'seedbed/search'
- * import { raftKv } from 'seedbed/scenarios'
- * const { deterministic } = await verifyRun(raftKv, { seed: 7 })
+ * import { shop } from 'seedbed/scenarios'
+ * const { deterministic } = await verifyRun(shop, { seed: 7 })
  * deterministic // => true
  * ```
  * @public

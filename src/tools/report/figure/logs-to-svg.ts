@@ -71,7 +71,8 @@ const [MIN_CELL_WIDTH, MAX_TEXT_WIDTH, PANEL_GAP, MIN_WIDTH, PAGE_WIDTH] = [36, 
  * import { run } from 'seedbed'
  * import { logsToSvg } from 'seedbed/report'
  * import { raftKv } from 'seedbed/scenarios'
- * const svg = logsToSvg(await run(raftKv, { seed: 7, trace: true }), { at: [500, 1000] })
+ * const result = await run(raftKv, { seed: 7, parameters: { seconds: 1 }, trace: true })
+ * const svg = logsToSvg(result, { at: [500, 1000] })
  * svg.includes('(b) 1000 ms') // => true
  * ```
  * @public

@@ -19,8 +19,8 @@ const MAX_VIOLATION_LENGTH = 200
  * ```ts
  * import { run } from 'seedbed'
  * import { toMermaid } from 'seedbed/report'
- * import { raftKv } from 'seedbed/scenarios'
- * const diagram = toMermaid(await run(raftKv, { seed: 7, trace: true }))
+ * import { shop } from 'seedbed/scenarios'
+ * const diagram = toMermaid(await run(shop, { seed: 7, trace: true }))
  * diagram.split('\n')[0] // => 'sequenceDiagram'
  * ```
  * @public

@@ -41,8 +41,8 @@ const ZIGZAG = 12
  * ```ts
  * import { run } from 'seedbed'
  * import { toSvg } from 'seedbed/report'
- * import { raftKv } from 'seedbed/scenarios'
- * const svg = toSvg(await run(raftKv, { seed: 7, trace: true }))
+ * import { shop } from 'seedbed/scenarios'
+ * const svg = toSvg(await run(shop, { seed: 7, trace: true }))
  * svg.startsWith('<svg') // => true
  * ```
  * @public

@@ -204,8 +204,8 @@ export interface RunReportOptions {
  * ```ts
  * import { run } from 'seedbed'
  * import { runReport } from 'seedbed/report'
- * import { raftKv } from 'seedbed/scenarios'
- * const html = runReport(await run(raftKv, { seed: 7, trace: true }))
+ * import { shop } from 'seedbed/scenarios'
+ * const html = runReport(await run(shop, { seed: 7, trace: true }))
  * html.startsWith('<!doctype html>') // => true
  * ```
  * @public

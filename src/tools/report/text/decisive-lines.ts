@@ -25,8 +25,8 @@ export interface DecisiveLinesOptions {
  * ```ts
  * import { run, variant } from 'seedbed'
  * import { decisiveLines } from 'seedbed/report'
- * import { raftKv } from 'seedbed/scenarios'
- * const result = await run(raftKv, { seed: 7, trace: true })
+ * import { shop } from 'seedbed/scenarios'
+ * const result = await run(shop, { seed: 7, trace: true })
  * decisiveLines(result) // => []
  * ```
  * @public

@@ -203,8 +203,8 @@ export interface TraceLinesOptions {
  * ```ts
  * import { run } from 'seedbed'
  * import { traceLines } from 'seedbed/report'
- * import { raftKv } from 'seedbed/scenarios'
- * const { trace } = await run(raftKv, { seed: 7, trace: true })
+ * import { shop } from 'seedbed/scenarios'
+ * const { trace } = await run(shop, { seed: 7, trace: true })
  * traceLines(trace, { last: 20 }).length // => 20
  * ```
  * @public
