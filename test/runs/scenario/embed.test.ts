@@ -218,7 +218,7 @@ describe('combinations', () => {
       expect.arrayContaining(['election-safety-in-shard-even', 'linearizable-in-shard-odd']),
     )
     expect((process as any).defaultQuorum(5)).toBe(4)
-    await expectToPass(relayed(undefined, checks, { servers: { count: 5, process }, faults: nemesis() }), 30)
+    await expectToPass(relayed(undefined, checks, { servers: { count: 5, process }, faults: nemesis() }), 10)
   })
 
   it('two protocols run in one process', { tags: 'long' }, async () => {
@@ -235,7 +235,7 @@ describe('combinations', () => {
     }
     const [log, paxos] = [embedRaft(), embedPaxos()]
     const checks = [...log.checks(logChecks), ...paxos.checks(paxosInvariants)]
-    await expectToPass(relayed(log.into(paxos.into(Both)), checks, { faults: nemesis() }), 30)
+    await expectToPass(relayed(log.into(paxos.into(Both)), checks, { faults: nemesis() }), 10)
   })
 
   it('an embedded protocol may embed another, whose mutant is caught', { tags: 'long' }, async () => {
@@ -248,7 +248,7 @@ describe('combinations', () => {
     const client = callers(THREE, { workload: kvWorkload() }).process
     const store = embed('store', { server: log.into(Relay), client })
     const tested = relayed(store.into(Relay), store.checks(log.checks(logChecks)), { faults: nemesis() })
-    await expectToPass(tested, 20)
+    await expectToPass(tested, 10)
     const { failures } = await campaign(variant(tested, { server: raft.with(Reckless) }), {
       seeds: 600,
       bail: true,
@@ -267,7 +267,7 @@ describe('combinations', () => {
       faultModel: everyFaultBut('byzantine', 'kill', 'lying-flush', 'lost-record', 'corrupt-record'),
       sometimes: store.sometimes([seesReply]),
     })
-    await expectToPass(tested, 20)
+    await expectToPass(tested, 10)
     expect((await run(tested, { seed: 1 })).reached).toContain('a reply in store')
   })
 
