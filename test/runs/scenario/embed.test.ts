@@ -249,11 +249,9 @@ describe('combinations', () => {
     const store = embed('store', { server: log.into(Relay), client })
     const tested = relayed(store.into(Relay), store.checks(log.checks(logChecks)), { faults: nemesis() })
     await expectToPass(tested, 10)
-    const { failures } = await campaign(variant(tested, { server: raft.with(Reckless) }), {
-      seeds: 600,
-      bail: true,
-    })
-    expect(failures[0].violations[0].check).toMatch(/-in-raft-in-store$/)
+    // This is the first seed that catches the mutant. If it is stale, search for another with `campaign`.
+    const { violations } = await run(variant(tested, { server: raft.with(Reckless) }), { seed: 40 })
+    expect(violations[0].check).toMatch(/-in-raft-in-store$/)
   })
 
   it('a protocol may use env.call, and its checks see the replies', { tags: 'long' }, async () => {
