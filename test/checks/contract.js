@@ -9,6 +9,7 @@ import { judgeCampaign } from 'seedbed/campaign'
 import * as check from 'seedbed/check'
 import * as explore from 'seedbed/explore'
 import * as lab from 'seedbed/lab'
+import { limitFurtherSeeds } from '../further-seeds.js'
 
 const shop = (env) => ({
   start: () => env.note('opened', 1),
@@ -281,12 +282,16 @@ export function contractSuite(ways, tag) {
     const form = forms[name]
     const judgeOf = (source, writing = 'plain') => written(writing, source, form.violation)
 
+    /** Returns the outcome of each mistake. */
     async function expectEqualVerdicts(way, others) {
+      const outcomes = {}
       for (const [mistake, source] of Object.entries(mistakes)) {
         const plain = await outcomeOf(way, await judgeOf(source))
         for (const writing of others)
           expect(await outcomeOf(way, await judgeOf(source, writing)), `${mistake}, ${writing}`).toBe(plain)
+        outcomes[mistake] = plain
       }
+      return outcomes
     }
 
     it.each(Object.entries(ofForm))(
@@ -303,12 +308,12 @@ export function contractSuite(ways, tag) {
       'given to "%s" never passes silently with a malformed return value, and keeps its verdict when minified or instrumented',
       { tags: [tag] },
       async (_, way) => {
-        await expectEqualVerdicts(way, ['minified', 'instrumented'])
+        limitFurtherSeeds()
+        const outcomes = await expectEqualVerdicts(way, ['minified', 'instrumented'])
         const silent = []
         for (const [mistake, source] of Object.entries(mistakes)) {
-          const judge = await judgeOf(source)
-          const passes = !form.allows?.includes(mistake) && (await outcomeOf(way, judge)) === 'pass'
-          if (passes && !(await isWarned(way, judge))) silent.push(mistake)
+          const passes = !form.allows?.includes(mistake) && outcomes[mistake] === 'pass'
+          if (passes && !(await isWarned(way, await judgeOf(source)))) silent.push(mistake)
         }
         expect(silent).toEqual([])
       },
