@@ -1,5 +1,6 @@
 import { runInNewContext } from 'node:vm'
 import { describe, expect, it } from 'vitest'
+import { callers, run, scenario, services } from 'seedbed'
 import { findFirstDifference } from '../../../src/checks/check/first-difference.js'
 import {
   appendLog,
@@ -19,6 +20,8 @@ import {
   checkTotalQueue,
   checkUniqueIds,
   checkLongFork,
+  counter,
+  counterBounds,
   kv,
   linearizable,
   multiRegister,
@@ -552,6 +555,35 @@ describe('keys', () => {
     expect(checkCounterBounds(withKeys('add', 0, 'b') as never).verdict).toBe('unknown')
     expect(checkCounterBounds(withKeys('add', 0, 'b', 'a') as never).verdict).toBe('ok')
   })
+
+  it.each([counterBounds({ initial: 0 }), linearizable(counter())])(
+    'are named in a violation of $name if they may be request ids',
+    async (check) => {
+      const messageWith = async (keyOf: (n: number) => string, step: number) => {
+        let total = 0
+        const { violations } = await run(
+          scenario({
+            name: 'keyed',
+            servers: services({
+              total: () => ({ serve: ({ f }: any) => (f === 'add' ? void (total += step) : total) }),
+            }),
+            clients: callers('total', {
+              count: 1,
+              requests: 4,
+              request: ({ n }) =>
+                n % 2 ? { f: 'read', key: keyOf(n) } : { f: 'add', value: 1, key: keyOf(n) },
+            }),
+            duration: 500,
+            checks: [check],
+          }),
+          { seed: 0 },
+        )
+        return violations[0].message
+      }
+      expect(await messageWith((n) => `r${n}`, 1)).toContain('such as a request id')
+      expect(await messageWith(() => 'a', 2)).not.toContain('request id')
+    },
+  )
 
   it.each([checkLinearizability, checkSequentialConsistency, checkCausalConsistency, checkConvergence])(
     'are not merged by a model of one object: $name',

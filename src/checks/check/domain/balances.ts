@@ -10,7 +10,7 @@ import {
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
 import { getKey, groupByKey } from '../keys.js'
-import { hasOnlyUniqueKeys } from '../unique-keys.js'
+import { hasOnlyUniqueKeys, UNIQUE_KEYS_REASON } from '../unique-keys.js'
 import { formatHistoryValue } from '../values.js'
 import {
   assertOperationNames,
@@ -156,7 +156,12 @@ export function checkCounterBounds(
     assertOperationNames('counter-bounds', ordered, ['add', 'read'])
     const counters = splitByKey(fillEmptyResponses(ordered, 'read', options.initial ?? null))
     const result = mergeResults(counters.map((ofCounter) => judgeCounter(ofCounter, options.initial ?? 0)))
-    return result.verdict === 'ok' && hasOnlyUniqueKeys(ordered) ? createCheckerResult([], false) : result
+    if (!hasOnlyUniqueKeys(ordered)) return result
+    const problems = result.problems.map((one) => ({
+      ...one,
+      description: `${one.description}; ${UNIQUE_KEYS_REASON}`,
+    }))
+    return result.verdict === 'unknown' ? result : createCheckerResult(problems, false)
   })
 }
 
