@@ -1,14 +1,18 @@
 // Lets Node load the library in unit tests, in place of vitest's module runner, which calls a getter at each use of an imported name.
+import { hash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, relative, resolve, sep } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { transform } from 'esbuild'
+import { transform, version } from 'esbuild'
 import { entries, root } from './entries.mjs'
 
 const FOLDERS = ['src', 'servers', 'protocols', 'scenarios']
 const withSlashes = (/** @type {string} */ path) => path.replaceAll(sep, '/')
 const OUT = `${withSlashes(root)}build/native/`
 const asJavaScript = (/** @type {string} */ file) => file.replace(/\.ts$/, '.js')
+
+/** What the compiled files depend on, beside their sources. */
+const COMPILER = root + version + readFileSync(fileURLToPath(import.meta.url), 'utf8')
 
 /** Matches the compiled files. */
 export const NATIVE_MODULES = /\/build\/native\//
@@ -40,6 +44,9 @@ async function compile(file, constants) {
   // A module finds other files from the location of its source. Only stack frames have the compiled location.
   if (source.includes('import.meta.url') && !source.includes('findPackageFolder('))
     define['import.meta.url'] = JSON.stringify(pathToFileURL(root + file))
+  const name = asJavaScript(file)
+  const stamp = `// ${hash('sha1', COMPILER + JSON.stringify(define) + source)}\n`
+  if (existsSync(OUT + name) && readFileSync(OUT + name, 'utf8').includes(stamp)) return
   const { code, map } = await transform(source, {
     loader: 'ts',
     target: 'node20.19',
@@ -48,10 +55,9 @@ async function compile(file, constants) {
     sourcemap: true,
     sourcesContent: false,
   })
-  const name = asJavaScript(file)
   const linked = code.replaceAll(/(?<= from ")(?=mnemonist\/)/g, pathToFileURL(`${root}node_modules/`).href)
-  write(name, `${linked}//# sourceMappingURL=${name.split('/').at(-1)}.map\n`)
   write(`${name}.map`, map)
+  write(name, `${linked}${stamp}//# sourceMappingURL=${name.split('/').at(-1)}.map\n`)
 }
 
 /** Lets the compiled files import each other by their public names. */
