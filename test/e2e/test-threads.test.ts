@@ -1,59 +1,80 @@
 import { readFileSync, rmSync } from 'node:fs'
-import { afterAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
 import { linkFolder } from '../host.js'
+import { objects, warm } from './command.js'
 import { UserProject } from './user-project.js'
 
 const project = new UserProject()
 linkFolder(`${root}node_modules/@swc`, `${project.folder}/node_modules/@swc`)
 afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
 
-// Each run blocks for PAUSE ms, so that workers start long before the failure.
+// Each run of the first process blocks for PAUSE ms, until a worker has run several seeds or has ended. So the failure cannot come before that.
+project.write(
+  'waiting.js',
+  `import { appendFileSync, readFileSync } from 'node:fs'
+const countRuns = (pid) => readFileSync('threads.txt', 'utf8').split('\\n').filter((line) => line === pid).length
+function isAwaited(worker) {
+  try {
+    return worker === '' || (countRuns(worker) < 5 && process.kill(Number(worker), 0))
+  } catch {
+    return false
+  }
+}
+export const waiting = { name: 'waiting', monitor: () => ({ end() {
+  const { PAUSE, SEEDBED_PARENT, WORKER_DIES } = process.env
+  appendFileSync('threads.txt', process.pid + '\\n')
+  if (PAUSE && isAwaited(readFileSync('worker.txt', 'utf8'))) {
+    if (!SEEDBED_PARENT) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Number(PAUSE))
+  } else if (SEEDBED_PARENT && WORKER_DIES) process.kill(process.pid, 'SIGKILL')
+  return { verdict: 'pass' }
+} }) }`,
+)
 project.write(
   'rare.js',
-  `import { appendFileSync } from 'node:fs'
-import { ensure, scenario } from 'seedbed'
+  `import { ensure, scenario } from 'seedbed'
 import { isLucky } from './luck.js'
+import { waiting } from './waiting.js'
 export const limits = { least: 0 }
-const server = (env) => ({ luck: env.random('luck').int(0, 999) })
-const slow = { name: 'slow', monitor: () => ({ end() {
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Number(process.env.PAUSE ?? 0))
-  appendFileSync('threads.txt', process.pid + '\\n')
-  return { verdict: 'pass' }
-} }) }
-const build = ({ least }) => ({ servers: { count: 1, process: server }, duration: 10, checks: [slow, ensure('lucky', ({ n1 }) => isLucky(n1.luck - least - limits.least))] })
+const server = (env) => ({ luck: env.random('luck').int(0, 399) })
+const build = ({ least }) => ({ servers: { count: 1, process: server }, duration: 10, checks: [waiting, ensure('lucky', ({ n1 }) => isLucky(n1.luck - least - limits.least))] })
 export default scenario({ name: 'rare', parameters: { least: 0 }, build })`,
 )
 project.write('luck.js', 'export const isLucky = (luck) => luck >= 0')
-const SEED = 1470
+
+/** The first seed that fails for the CLI in one thread. */
+let seed: number
+beforeAll(async () => {
+  const args = 'run rare.js --set least=1 --workers 1 --no-shrink --json'.split(' ')
+  const [{ runs, failures }] = objects(await warm(args, project.folder))
+  expect(failures).toMatchObject([{ check: 'lucky', seed: runs - 1 }])
+  seed = runs - 1
+  expect(seed, 'the bug must be too rare for the default seeds of a test').toBeGreaterThan(100)
+})
+
+const OF_WORKER = 'if (process.env.SEEDBED_PARENT)'
+const HEAD = `import { writeFileSync } from 'node:fs'
+import { simTest } from 'seedbed/vitest'
+import { it, vi } from 'vitest'
+import rare, { limits } from './rare.js'
+${OF_WORKER} writeFileSync('worker.txt', String(process.pid))`
 
 async function vitest(name: string, code: string, env = {}): Promise<string> {
-  const imports =
-    "import { simTest } from 'seedbed/vitest'\nimport { it, vi } from 'vitest'\nimport rare, { limits } from './rare.js'"
-  project.write(`${name}.test.js`, `${imports}\n${code}`)
-  return (
-    await project.shell(`node_modules/.bin/vitest run ${name}.test.js`, {
-      PAUSE: '5',
-      ...env,
-    })
-  ).text
+  project.write(`${name}.test.js`, `${HEAD}\n${code}`)
+  for (const file of ['threads.txt', 'worker.txt']) project.write(file, '')
+  return (await project.shell(`node_modules/.bin/vitest run ${name}.test.js`, { PAUSE: '500', ...env })).text
 }
 
 it('simTest with SEEDBED_SEEDS=auto and two workers finds the same failure as the CLI, and writes a report', async () => {
   const text = await vitest('auto', 'simTest(rare, { parameters: { least: 1 }, workers: 2 })', {
     SEEDBED_SEEDS: 'auto',
   })
-  expect(text).toContain(`seed     ${SEED}\n`)
+  expect(text).toContain(`seed     ${seed}\n`)
   expect(text).not.toContain('single-thread')
-  expect(new Set(project.read('threads.txt').split('\n').slice(0, SEED)).size).toBe(2)
+  expect(new Set(project.read('threads.txt').split('\n').slice(0, seed)).size).toBe(2)
   expect(project.read(/^ +report +(.*)$/m.exec(text)![1])).toMatch(/<h1>rare.*failed/)
-  const command = await project.shell(
-    'node_modules/.bin/seedbed run rare.js --set least=1 --workers 1 --no-shrink 2>/dev/null',
-  )
-  expect(command.text).toMatch(/^ {2}violated {2}lucky\n.*1,470 of 1,471 runs passed, 1 failed/s)
 })
 
-const OF_WORKER = 'if (process.env.SEEDBED_PARENT)'
 it.each([
   ['a mock', "vi.mock('./luck.js', () => ({ isLucky: (luck) => luck > 0 }))", undefined],
   ['an earlier test', "it('earlier', () => void (limits.least = 1))", 'limits.least has another value'],
@@ -62,31 +83,30 @@ it.each([
     `vi.mock('./luck.js', () => ({ isLucky: vi.fn((luck) => luck > 0) }))\nit('earlier', () => {})`,
     'an earlier test may have changed a mock',
   ],
-  [
-    'a worker that is killed',
-    `limits.least = 1\n${OF_WORKER} setTimeout(() => process.kill(process.pid, 'SIGKILL'), 2000)`,
-    undefined,
-  ],
+  ['a worker that is killed', "limits.least = 1\nprocess.env.WORKER_DIES = '1'", undefined],
 ])('a test with workers and %s finds the same failure', async (name, change, reason) => {
-  project.write('threads.txt', '')
   const text = await vitest(
     name.replaceAll(' ', '-'),
     `${change}\nsimTest(rare, { seeds: 'auto', workers: 2, shrink: 0, report: false })`,
+    // No worker starts here. The campaign must only last until it would start one.
+    name.endsWith('mock function') ? { PAUSE: '20' } : {},
   )
-  expect(text).toContain(`seed     ${SEED}\n`)
+  expect(text).toContain(`seed     ${seed}\n`)
   if (reason) expect(text).toContain(`runs without workers, because ${reason}`)
   const pids = new Set(project.read('threads.txt').trim().split('\n'))
-  if (name === 'a mock') expect(pids.size).toBe(2)
-  if (reason) expect(pids.size).toBe(1)
+  expect(pids.size).toBe(reason ? 1 : 2)
 })
 
 it('judgeCampaign loads a scenario module only once by default, whether it passes or fails', async () => {
-  project.write('once.js', `${project.read('rare.js')}\nappendFileSync('loads.txt', 'loaded')`)
+  project.write(
+    'once.js',
+    `${project.read('rare.js')}\nimport { appendFileSync } from 'node:fs'\nappendFileSync('loads.txt', 'loaded')`,
+  )
   project.write(
     'once.mjs',
     `import { judgeCampaign } from 'seedbed/campaign'
 import once from './once.js'
-for (const least of [0, 500]) console.log((await judgeCampaign(once, { seeds: 20, parameters: { least } })).verdict)`,
+for (const least of [0, 200]) console.log((await judgeCampaign(once, { seeds: 20, parameters: { least } })).verdict)`,
   )
   expect((await project.shell('node once.mjs')).text).toBe('pass\nfail\n')
   expect(project.read('loads.txt')).toBe('loaded')
@@ -141,12 +161,9 @@ it('a cluster test with workers reports a mocked import that only a worker makes
     'members.js',
     `import { scenario } from 'seedbed'
 import { cluster } from 'seedbed/node'
+import { waiting } from './waiting.js'
 const servers = cluster(async ({ loadModule }) => void (await loadModule(() => import('./member.js'))), { count: 1 })
-const slow = { name: 'slow', monitor: () => ({ end() {
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50)
-  return { verdict: 'pass' }
-} }) }
-export default scenario({ name: 'members', servers, duration: 10, checks: [slow] })`,
+export default scenario({ name: 'members', servers, duration: 10, checks: [waiting] })`,
   )
   const test = "import members from './members.js'\nsimTest(members, { seeds: 200, workers: 2 })"
   const flag = `${OF_WORKER} globalThis.isWorker = true`
