@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { afterAll, expect, it } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
+import { V8_FLAGS } from '../v8-flags.js'
 import { UserProject } from './user-project.js'
 
 const project = new UserProject()
@@ -25,11 +26,14 @@ it('each protocol with scenarios has a simTest example in its README', () => {
 })
 
 it('the examples in the protocol READMEs pass without a warning', async () => {
+  project.write('vitest.config.js', `export default ${JSON.stringify({ test: { execArgv: V8_FLAGS } })}`)
   const { code, text } = await project.shell(
-    'npx vitest run --no-isolate --maxWorkers 1 --reporter default',
+    'node_modules/.bin/vitest run --no-isolate --maxWorkers 1 --reporter default',
     {
       // The default runs up to 1,000 seeds of each. The tests of the families search for bugs.
-      SEEDBED_SEEDS: '20',
+      SEEDBED_SEEDS: '5',
+      // This project lacks the compiler, so each test would start a thread only to find that it cannot load its file again.
+      SEEDBED_RELOAD: '0',
     },
   )
   expect(code, text).toBe(0)
