@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
+import { warm } from './command.js'
 import { attachDebugger } from './debugger.js'
 import { UserProject } from './user-project.js'
 
@@ -27,9 +28,26 @@ let project: UserProject
 beforeEach(() => (project = new UserProject()).write('prices.js', PRICES))
 afterEach(() => rmSync(project.folder, { recursive: true, force: true }))
 const sh = (command: string) => project.shell(`PATH="$PWD/node_modules/.bin:$PATH"; ${command}`)
+/** Runs `seedbed` without a process of its own. The test runner that it starts is still a new one. */
+async function seedbed(line: string) {
+  const { code, stdout, stderr } = await warm(line.split(' '), project.folder, { CI: '1' })
+  return { code, text: stdout + stderr }
+}
 const ends = (code: number, text: string | RegExp) => ({ code, text: expect.stringMatching(text) })
 const lines = () => JSON.parse(project.read(STORED)).regressions
 const inNode = (call: string) => project.write('a.test.js', `${NODE}test('a', () => assertPasses(${call}))`)
+
+let storedOnce: string | undefined
+
+/** Stores the failure that `node a.test.js` finds for `prices(wrong)`. */
+async function storeFailure(): Promise<void> {
+  if (storedOnce === undefined) {
+    inNode('prices(wrong)')
+    expect(await sh('node a.test.js')).toEqual(ends(1, 'charged 100'))
+    storedOnce = project.read(STORED)
+  }
+  project.write(STORED, storedOnce)
+}
 
 it("the CLI replays, shrinks and debugs a test's failure with vitest's configuration and mocks, and runs no other test", async () => {
   project.write('price.js', "export { right as default } from './prices.js'")
@@ -40,7 +58,7 @@ it("the CLI replays, shrinks and debugs a test's failure with vitest's configura
   project.write('sim.js', "export default { test: { setupFiles: 'setup.js' } }")
   const other = "test('other', () => process.getBuiltinModule('fs').appendFileSync('calls', 'x'))"
   const tests = (timeout: number) =>
-    `${VITEST}import price from './price.js'\n${other}\ntest('a (b)', () => assertPasses(prices(price)), ${timeout})`
+    `${VITEST}import price from './price.js'\n${other}\ntest('a (b)', () => assertPasses(prices(price), { report: false }), ${timeout})`
   project.write('a.test.js', tests(0))
   expect(await sh('vitest run -c sim.js')).toEqual(ends(1, 'charged 100'))
   expect(lines()[0].runner).toEqual({ name: 'vitest', config: './sim.js', title: 'a (b)' })
@@ -49,7 +67,7 @@ it("the CLI replays, shrinks and debugs a test's failure with vitest's configura
   expect(await sh('cd seedbed-failures && seedbed shrink *.json --out ../small.json')).toEqual(
     ends(0, 'shrunk'),
   )
-  const { reproduced } = JSON.parse((await sh('seedbed replay small.json --json --report a.html')).text)
+  const { reproduced } = JSON.parse((await seedbed('replay small.json --json --report a.html')).text)
   expect([reproduced, project.read('a.html').includes('right-price'), project.read('calls')]).toEqual([
     true,
     true,
@@ -60,7 +78,7 @@ it("the CLI replays, shrinks and debugs a test's failure with vitest's configura
   const stops = attachDebugger(child)
   expect([await once(child, 'close'), stops]).toEqual([[1, null], ['beforeStep']])
   project.write('setup.js', "throw new Error('no database')")
-  expect(await sh(`seedbed replay ${STORED}`)).toEqual(
+  expect(await seedbed(`replay ${STORED}`)).toEqual(
     ends(2, /vitest has ended without a result.*no database/s),
   )
 })
@@ -74,10 +92,10 @@ it("seedbed replay restores Node's import conditions, but rejects stored command
   project.write('new.js', "export { wrong as default } from './prices.js'")
   project.write(
     'a.test.js',
-    `${NODE}import price from '#price'\ntest('a', () => assertPasses(prices(price)))`,
+    `${NODE}import price from '#price'\ntest('a', () => assertPasses(prices(price), { report: false }))`,
   )
   await sh('node -C source --test a.test.js')
-  expect(await sh(`seedbed replay ${STORED}`)).toEqual(ends(1, 'reproduced: same digest'))
+  expect(await seedbed(`replay ${STORED}`)).toEqual(ends(1, 'reproduced: same digest'))
   const [line] = lines()
   for (const [field, value] of Object.entries({
     name: 'sh',
@@ -90,14 +108,14 @@ it("seedbed replay restores Node's import conditions, but rejects stored command
       STORED,
       JSON.stringify({ regressions: [{ ...line, runner: { name: 'node', [field]: value } }] }),
     )
-    expect(await sh(`seedbed replay ${STORED}`)).toEqual(ends(2, new RegExp(`runner.*${field}`)))
+    expect(await seedbed(`replay ${STORED}`)).toEqual(ends(2, new RegExp(`runner.*${field}`)))
   }
 })
 
 it('a passing replay is not recorded as a fix if the test ran with arguments that cannot be stored', async () => {
-  inNode('prices(process.argv[2] ? wrong : right)')
+  inNode('prices(process.argv[2] ? wrong : right), { report: false }')
   await sh('node a.test.js wrong')
-  expect(await sh(`seedbed replay ${STORED} --nearby`)).toEqual(ends(3, 'SEEDBED_NEARBY=1'))
+  expect(await seedbed(`replay ${STORED} --nearby`)).toEqual(ends(3, 'SEEDBED_NEARBY=1'))
   expect(lines()[0].fixed).toBeUndefined()
 })
 
@@ -110,37 +128,36 @@ it.each([
     'run.js',
     "import { startVitest } from 'vitest/node'\nawait startVitest('test', [], { run: true, env: { SOURCE: '1' } })",
   )
-  project.write('a.test.js', `${VITEST}simTest(prices(process.env.SOURCE ? wrong : right))`)
+  project.write(
+    'a.test.js',
+    `${VITEST}simTest(prices(process.env.SOURCE ? wrong : right), { report: false })`,
+  )
   expect(await sh(command)).toEqual(ends(1, /replay +run this test again with SEEDBED_REPLAY=/))
-  expect(await sh(`seedbed replay ${STORED} --nearby`)).toEqual(ends(3, 'SEEDBED_NEARBY=1'))
+  expect(await seedbed(`replay ${STORED} --nearby`)).toEqual(ends(3, 'SEEDBED_NEARBY=1'))
   expect(lines()[0].fixed).toBeUndefined()
 })
 
 it('a test offers seedbed replay if its npm script sets only harmless environment variables', async () => {
   const test = 'NODE_ENV=test TZ=UTC NODE_OPTIONS=--no-warnings node a.test.js'
   project.write('package.json', JSON.stringify({ type: 'module', scripts: { test } }))
-  inNode('prices(wrong)')
+  inNode('prices(wrong), { report: false }')
   expect(await sh('npm test')).toEqual(ends(1, 'npx seedbed replay'))
 })
 
 it('seedbed replay finds the failing test among several with the same name', async () => {
-  inNode('prices(wrong)')
-  await sh('node a.test.js')
+  await storeFailure()
   project.write(
     'a.test.js',
     `${NODE}for (const price of [right, wrong]) test('a', () => assertPasses(prices(price)))`,
   )
-  expect(await sh(`seedbed replay ${STORED}`)).toEqual(ends(1, /^prices · seed 0 · failed/))
+  expect(await seedbed(`replay ${STORED}`)).toEqual(ends(1, /^prices · seed 0 · failed/))
 })
 
 it('seedbed replay reports an outdated plan, and --nearby replaces it with one in the new request format', async () => {
-  inNode('prices(wrong)')
-  await sh('node a.test.js')
+  await storeFailure()
   inNode("prices(wrong, 'amount')")
-  expect(await sh(`seedbed replay ${STORED}`)).toEqual(
-    ends(3, /outdated\n.*no longer has requests \{cents\}/),
-  )
-  expect(await sh(`seedbed replay ${STORED} --nearby`)).toEqual(ends(1, 'still fails'))
+  expect(await seedbed(`replay ${STORED}`)).toEqual(ends(3, /outdated\n.*no longer has requests \{cents\}/))
+  expect(await seedbed(`replay ${STORED} --nearby`)).toEqual(ends(1, 'still fails'))
   const byField = lines().map(({ failure, retired, runner }: any) => [
     Object.keys(failure.plan.operations[0].input)[0],
     [retired, runner.name],
@@ -150,7 +167,10 @@ it('seedbed replay reports an outdated plan, and --nearby replaces it with one i
 
 it('seedbed adopt writes the same entry as the test itself, even from a workspace root and through a helper function', async () => {
   project.write('package.json', '{ "type": "module", "workspaces": ["shop"] }')
-  project.write('simulate.js', `${IMPORTS}export const simulate = () => assertPasses(prices(wrong))`)
+  project.write(
+    'simulate.js',
+    `${IMPORTS}export const simulate = () => assertPasses(prices(wrong), { report: false })`,
+  )
   project.write('a.test.js', '')
   mkdirSync(join(project.folder, 'shop'))
   project.write('shop/package.json', '{ "type": "module" }')
@@ -215,26 +235,27 @@ it('simTest with lines: true lists unreached lines separately for each scenario 
 it('seedbed replay and shrink do not run the code after a failing assertPasses', async () => {
   project.write(
     'a.test.js',
-    `${IMPORTS}await assertPasses(prices(wrong))\nprocess.getBuiltinModule('fs').writeFileSync('approved', '')`,
+    `${IMPORTS}await assertPasses(prices(wrong), { report: false })\nprocess.getBuiltinModule('fs').writeFileSync('approved', '')`,
   )
   expect(await sh('node a.test.js')).toEqual(ends(1, 'charged 100'))
-  expect(await sh(`seedbed replay ${STORED}`)).toEqual(ends(1, 'charged 100'))
-  expect(await sh('seedbed shrink seedbed-failures/*.json --out small.json')).toEqual(ends(0, 'small.json'))
+  expect(await seedbed(`replay ${STORED}`)).toEqual(ends(1, 'charged 100'))
+  expect(await seedbed('shrink seedbed-failures/prices-seed-0.json --out small.json')).toEqual(
+    ends(0, 'small.json'),
+  )
   expect(readdirSync(project.folder)).not.toContain('approved')
 })
 
 it('a stored failure of assertPasses is not reported as orphaned in a file that also uses simTest', async () => {
   project.write(
     'a.test.js',
-    `${VITEST}test('a', () => assertPasses(prices(wrong)), 0)\nsimTest('b', prices(right), { seeds: 1 })`,
+    `${VITEST}test('a', () => assertPasses(prices(wrong), { report: false }), 0)\nsimTest('b', prices(right), { seeds: 1 })`,
   )
   const { code, text } = await sh('vitest run')
   expect([code, lines().length, text.includes('not a test of this file')]).toEqual([1, 1, false])
 })
 
 it('seedbed replay stops a test runner with an open handle, and its child process, after the last test', async () => {
-  inNode('prices(wrong), { report: false }')
-  expect(await sh('node a.test.js')).toEqual(ends(1, 'charged 100'))
+  await storeFailure()
   const start = `${NODE}import { spawn } from 'node:child_process'
 import { setTimeout } from 'node:timers/promises'
 spawn(process.execPath, ['-e', 'setInterval(() => fs.appendFileSync("beats", "x"), 20)'])
@@ -258,13 +279,13 @@ export const [named, guessed] = [1, 2].map((cents) => prices((price) => price ||
   project.write(
     'a.test.js',
     `${VITEST}import { guessed, named } from './tills.js'
-const options = { seeds: 1, workers: 1 }
+const options = { seeds: 1, workers: 1, report: false }
 simTest(named, { ...options, module: './tills.js' })
 test('guessed', () => assertPasses(guessed, options))
 test('inline', () => assertPasses(prices(wrong), options))`,
   )
   expect(await sh('vitest run')).toEqual(ends(1, 'charged 2'))
-  const studio = (file: string) => sh(`seedbed studio '${file}' --no-open --out page.html`)
+  const studio = (file: string) => seedbed(`studio ${file} --no-open --out page.html`)
   const open = async (file: string) => {
     expect(await studio(file)).toEqual(ends(0, 'page to open'))
     const { failure, origin } = JSON.parse(/id="given">(.*?)<\/script>/.exec(project.read('page.html'))![1])
@@ -292,7 +313,7 @@ test('inline', () => assertPasses(prices(wrong), options))`,
   expect(await open(STORED)).toEqual([expect.stringContaining('charged 2'), 'guessed', files])
   const inline = await studio('seedbed-failures/prices-seed-0.json')
   expect(inline).toEqual(ends(2, 'because no module exports the scenario'))
-  expect(await sh(/npx (seedbed replay .*html)/.exec(inline.text)![1])).toEqual(
+  expect(await seedbed(/npx seedbed (replay .*html)/.exec(inline.text)![1])).toEqual(
     ends(1, 'report to open: run.html'),
   )
 })
@@ -304,9 +325,12 @@ it('the studio rejects the failure of a test that only a mock causes', async () 
     "import price from './price.js'\nimport { prices } from './prices.js'\nexport default prices(price)",
   )
   const mock = "import { vi } from 'vitest'\nvi.mock('./price.js', () => ({ default: () => 100 }))"
-  project.write('a.test.js', `${VITEST}import till from './till.js'\n${mock}\nsimTest(till)`)
+  project.write(
+    'a.test.js',
+    `${VITEST}import till from './till.js'\n${mock}\nsimTest(till, { report: false })`,
+  )
   await sh('vitest run')
-  expect(await sh(`seedbed studio ${STORED} --no-open`)).toEqual(
+  expect(await seedbed(`studio ${STORED} --no-open`)).toEqual(
     ends(2, 'runs differently without the test runner'),
   )
 })
