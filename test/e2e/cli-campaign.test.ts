@@ -21,6 +21,7 @@ const run = (...args: string[]) => {
   return warm(['run', 'pings.ts', '--set', 'limit=70', ...threads, ...args], cwd)
 }
 const json = async (...args: string[]) => objects(await run(...args, '--json'))[0]
+const unshrunk = (...args: string[]) => json(...args, '--no-shrink')
 
 /** What must not depend on how a campaign was carried out. */
 const essence = ({ wallMs: _wall, known: _known, failures, ...rest }: any) => ({
@@ -40,7 +41,7 @@ const seedsIn = (file: string): number[] =>
 
 describe('seedbed run --strategy', () => {
   it.concurrent('defaults to portfolio, and counts runs and failures per strategy', async () => {
-    const { strategy, strategies, failed, runs } = await json('--seeds', '30', '--out', 'portfolio')
+    const { strategy, strategies, failed, runs } = await unshrunk('--seeds', '30', '--out', 'portfolio')
     expect(strategy).toBe('portfolio')
     expect(Object.keys(strategies).sort()).toEqual(['guided', 'pct', 'pos', 'random', 'swarm'])
     const sum = (of: 'runs' | 'failures') =>
@@ -49,27 +50,29 @@ describe('seedbed run --strategy', () => {
     expect((await run('--seeds', '10', '--no-shrink', '--stats', '--out', 'portfolio')).stdout).toMatch(
       /strategy +runs +failures\n/,
     )
-    const alone = await json('--seeds', '10', '--strategy', 'pos', '--out', 'pos')
+    const alone = await unshrunk('--seeds', '10', '--strategy', 'pos', '--out', 'pos')
     expect(alone.strategies).toEqual({ pos: { runs: 10, failures: alone.failed } })
   })
 
   it.concurrent('prints the strategy chosen for a seed, and produces a different run with a different strategy', async () => {
-    const one = await json('--seed', '19', '--out', 'one')
+    const one = await unshrunk('--seed', '19', '--out', 'one')
     expect([one.strategy, one.plannedBy]).toEqual(['portfolio', 'guided'])
-    const { digests } = await json('--seeds', '1', '--from', '19', '--out', 'one')
-    const again = await json('--seed', '19', '--strategy', 'portfolio', '--out', 'one')
+    const { digests } = await unshrunk('--seeds', '1', '--from', '19', '--out', 'one')
+    const again = await unshrunk('--seed', '19', '--strategy', 'portfolio', '--out', 'one')
     expect(again.digest).toBe(one.digest)
     expect(digests).toMatch(/^[0-9a-f]{16}$/)
-    expect((await json('--seed', '19', '--strategy', 'swarm', '--out', 'one')).digest).not.toBe(one.digest)
+    expect((await unshrunk('--seed', '19', '--strategy', 'swarm', '--out', 'one')).digest).not.toBe(
+      one.digest,
+    )
   })
 })
 
 describe('seedbed run --shard', () => {
   it.concurrent('splits the seeds into shards that together find the same failures', async () => {
-    const whole = await json('--seeds', '25', '--out', 'whole')
+    const whole = await unshrunk('--seeds', '25', '--out', 'whole')
     const parts = []
     for (const shard of ['1/3', '2/3', '3/3'])
-      parts.push(await json('--seeds', '25', '--shard', shard, '--out', 'parts'))
+      parts.push(await unshrunk('--seeds', '25', '--shard', shard, '--out', 'parts'))
     expect(parts.map(({ from, runs }) => [from, runs])).toEqual([
       [0, 8],
       [8, 8],
@@ -78,8 +81,7 @@ describe('seedbed run --shard', () => {
     expect(parts.flatMap(({ failures }) => failures.map(({ seed }: any) => seed))).toEqual(
       whole.failures.map(({ seed }: any) => seed),
     )
-    // Each shard shrinks its own first failure.
-    const kept = (out: string) => readdirSync(join(cwd, out)).filter((name) => !name.endsWith('.min.json'))
+    const kept = (out: string) => readdirSync(join(cwd, out))
     expect(kept('parts').sort()).toEqual(kept('whole').sort())
   })
 })
@@ -145,7 +147,7 @@ describe('seedbed run --resume', () => {
     expect(again.known).toBe(5)
     expect(essence(again)).toEqual(essence(first))
     expect(text(cwd, file)).toBe(torn)
-    const more = await json('--seeds', '9', '--resume', 'journals', '--out', 'torn')
+    const more = await unshrunk('--seeds', '9', '--resume', 'journals', '--out', 'torn')
     expect([more.known, more.runs]).toEqual([6, 9])
   })
 
@@ -187,7 +189,7 @@ export default scenario({ name: 'bytes', servers: { count: 1, process }, clients
   })
 
   it.concurrent('rejects the journal of another campaign, a corrupt journal and an unrelated file', async () => {
-    await run('--seeds', '2', '--resume', 'mine.journal', '--out', 'mine')
+    await run('--seeds', '2', '--resume', 'mine.journal', '--no-shrink', '--out', 'mine')
     const refused = async (sentence: RegExp, ...args: string[]) => {
       const { code, stdout, stderr } = await run('--seeds', '2', '--resume', ...args)
       expect({ code, stdout }).toEqual({ code: 2, stdout: '' })

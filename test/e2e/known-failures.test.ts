@@ -1,8 +1,10 @@
 import { spawnSync } from 'node:child_process'
 import { cpSync, rmSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
+import { V8_FLAGS } from '../v8-flags.js'
 import { UserProject } from './user-project.js'
 
+const VITEST = 'node_modules/.bin/vitest run'
 const GROUPS = ['calls', 'concurrent', 'plain', 'suite']
 
 function createProject(): UserProject {
@@ -13,9 +15,9 @@ function createProject(): UserProject {
 }
 
 it.for([
-  ['vitest', 'npx vitest run vitest.test.mjs --testTimeout 600000', '-t "on disk"'],
+  ['vitest', `${VITEST} vitest.test.mjs --testTimeout 600000`, '-t "on disk"'],
   ['jest', 'jest jest.test.cjs --testTimeout 600000', '-t "on disk"'],
-  ['node', 'node', '--test-name-pattern "on disk|together"'],
+  ['node', `node ${V8_FLAGS.join(' ')}`, '--test-name-pattern "on disk|together"'],
 ])('a known failure belongs to the title of its test in %s', async ([runner, start, filter], { skip }) => {
   if (runner === 'jest' && spawnSync('jest', ['--version']).status !== 0) skip('jest is not in PATH')
   const project = createProject()
@@ -55,7 +57,7 @@ it.for([
 
 it('concurrent rows of simTest with one title have separate known failures', async () => {
   const project = createProject()
-  const run = (env: Record<string, string>) => project.shell('npx vitest run same-title', env)
+  const run = (env: Record<string, string>) => project.shell(`${VITEST} same-title`, env)
   await run({ BROKEN: 'disk', SEEDBED_ACCEPT: '1' })
   expect(project.read('same-title.test.store.accepted-causes.txt')).toContain(
     '[test "rows share a title (2)", scenario "store"]',
@@ -89,12 +91,12 @@ it('a failing test names the known failures of a title that its file lacks, and 
       for (const title of titles)
         describe(title.split('/')[0], () => test(title.split('/')[1], async () => {
           const lamp = scenario({ name, servers: { count: 1, process }, duration: 50, checks })
-          const verdict = await assertPasses(lamp, { seeds: 1, shrink: 0, store: false })
+          const verdict = await assertPasses(lamp, { seeds: 1, shrink: 0, store: false, report: false })
             .then(() => 'pass', ({ message }) => /under \\[test (".*?")/.exec(message)?.[1] ?? 'fail')
           appendFileSync('verdicts.txt', title + ' ' + verdict + '\\n')
         }))`,
   )
-  const { text } = await project.shell('npx vitest run lamp --testTimeout 600000')
+  const { text } = await project.shell(`${VITEST} lamp --testTimeout 600000`)
   expect(project.read('verdicts.txt').trim().split('\n'), text).toEqual([
     'kitchen/alone "hall alone"',
     'cellar/first "hall shared"',

@@ -59,7 +59,7 @@ http.createServer((_, response) => {
 `,
     )
     const given = ['node', 'front.cjs', 'store.cjs', '--seeds', '5', '--workers', '1', '--no-shrink']
-    const { stdout } = await seedbed([...given, '--stats', '--out', 'once'], cwd)
+    const { stdout } = await warm([...given, '--stats', '--out', 'once'], cwd)
     expect(stdout).toMatch(/1 cause\n.*answers-every-request.*\n( +or .*\n)* +described below\n/)
     expect(stdout.split('was up all the time')).toHaveLength(2)
     expect(stdout).toContain('operations as their clients saw them')
@@ -80,7 +80,7 @@ export default defineServer({
 `,
     )
     const given = ['node', 'shop.mjs', '--seeds', '1', '--out', 'own', '--with']
-    const { code, stdout } = await seedbed([...given, './servers/stock.ts'], cwd)
+    const { code, stdout } = await warm([...given, './servers/stock.ts'], cwd)
     expect(stdout).toContain('shop · passed · 1 of 1 runs passed')
     expect(code).toBe(0)
     const written = readFileSync(join(cwd, 'own/shop.scenario.mjs'), 'utf8')
@@ -92,7 +92,7 @@ export default defineServer({
       expect(written).toContain(line)
     mkdirSync(join(cwd, 'node_modules/client'), { recursive: true })
     writeFileSync(join(cwd, 'node_modules/client/index.js'), 'exports.connect = () => {}')
-    const other = await seedbed([...given, 'client'], cwd)
+    const other = await warm([...given, 'client'], cwd)
     expect(other.stderr).toContain(
       'client exports no result of defineServer; expected such a module, or one of postgres',
     )
@@ -117,7 +117,7 @@ export default defineServer({
   it.concurrent('finds an uncaught error, which replays', async () => {
     const careless = [...both, '--env', 'CARELESS=1', '--ask', 'http://shop:3000/{id}', '--out', 'careless']
     // Shrinking would take hundreds of runs, and nothing is asked of it here.
-    const found = await seedbed([...careless, '--seeds', '1', '--no-shrink', '--json'], cwd)
+    const found = await warm([...careless, '--seeds', '1', '--no-shrink', '--json'], cwd)
     expect(found.code).toBe(1)
     const [{ failures }] = objects(found)
     expect(failures[0].check).toBe('no-uncaught-errors')
