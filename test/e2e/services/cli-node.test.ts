@@ -20,6 +20,10 @@ writeFileSync(
   join(cwd, 'store.cjs'),
   "require('node:http').createServer((_, response) => response.end('7')).listen(4000)\n",
 )
+writeFileSync(
+  join(cwd, 'raw.cjs'),
+  "require('node:net').createServer((socket) => socket.on('error', () => {})).listen(7)\n",
+)
 writeFileSync(join(cwd, 'broken.cjs'), "throw new Error('not configured')\n")
 writeFileSync(
   join(cwd, 'guarded.cjs'),
@@ -155,21 +159,22 @@ export default defineServer({
     expect((await warm([...guarded, '--expect', '401'], cwd)).code).toBe(0)
   })
 
-  it.concurrent('says what it cannot ask, and gives slow programs more time', async () => {
-    writeFileSync(
-      join(cwd, 'raw.cjs'),
-      "require('node:net').createServer((socket) => socket.on('error', () => {})).listen(7)\n",
-    )
-    writeFileSync(join(cwd, 'slow.cjs'), "setTimeout(() => require('./store.cjs'), 20_000)\n")
-    writeFileSync(join(cwd, 'job.cjs'), 'process.exit(0)\n')
-    const command = ['node', 'slow.cjs', 'raw.cjs', 'job.cjs', '--seeds', '2', '--out', 'slow']
-    const { code, stdout } = await warm(command, cwd)
+  it.concurrent('says what it cannot ask', async () => {
+    // The gap makes it run 100 further seeds, so they are short.
+    const command = ['node', 'store.cjs', 'raw.cjs', '--seeds', '2', '--duration', '300ms', '--workers', '1']
+    const { code, stdout } = await warm([...command, '--out', 'raw'], cwd)
     expect(stdout).toContain('visitors send nothing to raw:7')
     expect(stdout).toContain('no request reached raw, so')
     expect(stdout).toContain('--untested')
-    expect(readFileSync(join(cwd, 'slow/slow.scenario.mjs'), 'utf8')).toContain('duration: seconds(30)')
     expect(code).toBe(3)
+  })
+
+  it.concurrent('gives slow programs more time, and passes with an intended gap', async () => {
+    writeFileSync(join(cwd, 'slow.cjs'), "setTimeout(() => require('./store.cjs'), 20_000)\n")
+    writeFileSync(join(cwd, 'job.cjs'), 'process.exit(0)\n')
+    const command = ['node', 'slow.cjs', 'raw.cjs', 'job.cjs', '--seeds', '2', '--out', 'slow']
     expect((await warm([...command, '--untested', 'unreached-server:raw'], cwd)).code).toBe(0)
+    expect(readFileSync(join(cwd, 'slow/slow.scenario.mjs'), 'utf8')).toContain('duration: seconds(30)')
   })
 
   it.concurrent.each([
