@@ -51,7 +51,7 @@ describe('seedbed maelstrom', { timeout: 600_000 }, () => {
     const replayed = await seedbed(`${command}.min.json --report report.html`)
     expect(replayed.stdout).toContain('reproduced: same digest, same violation')
     expect(existsSync(join(cwd, 'report.html'))).toBe(true)
-    expect((await seedbed(`shrink ${file}.json --out again.json`)).code).toBe(0)
+    expect((await seedbed(`shrink ${file}.json --runs 5 --out again.json`)).code).toBe(0)
   })
 
   it('fails if only the run with all requests shows a mistake', async () => {
@@ -68,7 +68,8 @@ describe('seedbed maelstrom', { timeout: 600_000 }, () => {
     expect(aborts.stdout).toMatch(
       /requests succeeded, but a share of 0.9 must.* ended with "error 10: not yet"/,
     )
-    const refuses = await maelstrom('local', '-w g-counter')
+    // The gap makes it run 100 further seeds, so they are small.
+    const refuses = await maelstrom('local', '-w g-counter --node-count 1 --time-limit 2')
     expect([refuses.code, refuses.stdout]).toEqual([
       3,
       expect.stringContaining('operation-never-succeeds:add'),
