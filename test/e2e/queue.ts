@@ -5,6 +5,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
+import { V8_FLAGS } from '../v8-flags.js'
 
 export const hasRedis = spawnSync('redis-server', ['--version']).status === 0
 if (!hasRedis) console.warn('The tests of queues are skipped, because redis-server is not installed.')
@@ -30,7 +31,7 @@ function start(program: string, args: string[], cwd: string) {
 
 /** Starts the command of the working tree, because the packed library has no optional packages. */
 export const startCommand = (args: string[], cwd: string) =>
-  start(process.execPath, [join(root, 'dist/cli/main.js'), ...args], cwd)
+  start(process.execPath, [...V8_FLAGS, join(root, 'dist/cli/main.js'), ...args], cwd)
 
 export async function freePort(): Promise<number> {
   const free = createServer().listen(0, '127.0.0.1')
