@@ -76,12 +76,18 @@ export class Words {
   }
 
   private matches(before: string, after: string, text: string): boolean {
+    const words = `-${wordsIn(text).join('-')}-`
+    // A pattern with joined words takes long to compile, and most texts have no entry at all.
+    return this.getPattern('', '').test(words) && this.getPattern(before, after).test(words)
+  }
+
+  private getPattern(before: string, after: string): RegExp {
     const key = `${before.length} ${after.length}`
     if (!this.patterns.has(key))
       this.patterns.set(
         key,
         new RegExp(`${before}(?:${this.list.split(' ').map(patternOf).join('|')})${after}`),
       )
-    return this.patterns.get(key)!.test(`-${wordsIn(text).join('-')}-`)
+    return this.patterns.get(key)!
   }
 }
