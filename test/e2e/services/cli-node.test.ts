@@ -20,6 +20,10 @@ writeFileSync(
   join(cwd, 'store.cjs'),
   "require('node:http').createServer((_, response) => response.end('7')).listen(4000)\n",
 )
+writeFileSync(
+  join(cwd, 'raw.cjs'),
+  "require('node:net').createServer((socket) => socket.on('error', () => {})).listen(7)\n",
+)
 writeFileSync(join(cwd, 'broken.cjs'), "throw new Error('not configured')\n")
 writeFileSync(
   join(cwd, 'guarded.cjs'),
@@ -59,7 +63,7 @@ http.createServer((_, response) => {
 `,
     )
     const given = ['node', 'front.cjs', 'store.cjs', '--seeds', '5', '--workers', '1', '--no-shrink']
-    const { stdout } = await seedbed([...given, '--stats', '--out', 'once'], cwd)
+    const { stdout } = await warm([...given, '--stats', '--out', 'once'], cwd)
     expect(stdout).toMatch(/1 cause\n.*answers-every-request.*\n( +or .*\n)* +described below\n/)
     expect(stdout.split('was up all the time')).toHaveLength(2)
     expect(stdout).toContain('operations as their clients saw them')
@@ -80,7 +84,7 @@ export default defineServer({
 `,
     )
     const given = ['node', 'shop.mjs', '--seeds', '1', '--out', 'own', '--with']
-    const { code, stdout } = await seedbed([...given, './servers/stock.ts'], cwd)
+    const { code, stdout } = await warm([...given, './servers/stock.ts'], cwd)
     expect(stdout).toContain('shop · passed · 1 of 1 runs passed')
     expect(code).toBe(0)
     const written = readFileSync(join(cwd, 'own/shop.scenario.mjs'), 'utf8')
@@ -92,7 +96,7 @@ export default defineServer({
       expect(written).toContain(line)
     mkdirSync(join(cwd, 'node_modules/client'), { recursive: true })
     writeFileSync(join(cwd, 'node_modules/client/index.js'), 'exports.connect = () => {}')
-    const other = await seedbed([...given, 'client'], cwd)
+    const other = await warm([...given, 'client'], cwd)
     expect(other.stderr).toContain(
       'client exports no result of defineServer; expected such a module, or one of postgres',
     )
@@ -117,7 +121,7 @@ export default defineServer({
   it.concurrent('finds an uncaught error, which replays', async () => {
     const careless = [...both, '--env', 'CARELESS=1', '--ask', 'http://shop:3000/{id}', '--out', 'careless']
     // Shrinking would take hundreds of runs, and nothing is asked of it here.
-    const found = await seedbed([...careless, '--seeds', '1', '--no-shrink', '--json'], cwd)
+    const found = await warm([...careless, '--seeds', '1', '--no-shrink', '--json'], cwd)
     expect(found.code).toBe(1)
     const [{ failures }] = objects(found)
     expect(failures[0].check).toBe('no-uncaught-errors')
@@ -155,21 +159,22 @@ export default defineServer({
     expect((await warm([...guarded, '--expect', '401'], cwd)).code).toBe(0)
   })
 
-  it.concurrent('says what it cannot ask, and gives slow programs more time', async () => {
-    writeFileSync(
-      join(cwd, 'raw.cjs'),
-      "require('node:net').createServer((socket) => socket.on('error', () => {})).listen(7)\n",
-    )
-    writeFileSync(join(cwd, 'slow.cjs'), "setTimeout(() => require('./store.cjs'), 20_000)\n")
-    writeFileSync(join(cwd, 'job.cjs'), 'process.exit(0)\n')
-    const command = ['node', 'slow.cjs', 'raw.cjs', 'job.cjs', '--seeds', '2', '--out', 'slow']
-    const { code, stdout } = await warm(command, cwd)
+  it.concurrent('says what it cannot ask', async () => {
+    // The gap makes it run 100 further seeds, so they are short.
+    const command = ['node', 'store.cjs', 'raw.cjs', '--seeds', '2', '--duration', '300ms', '--workers', '1']
+    const { code, stdout } = await warm([...command, '--out', 'raw'], cwd)
     expect(stdout).toContain('visitors send nothing to raw:7')
     expect(stdout).toContain('no request reached raw, so')
     expect(stdout).toContain('--untested')
-    expect(readFileSync(join(cwd, 'slow/slow.scenario.mjs'), 'utf8')).toContain('duration: seconds(30)')
     expect(code).toBe(3)
+  })
+
+  it.concurrent('gives slow programs more time, and passes with an intended gap', async () => {
+    writeFileSync(join(cwd, 'slow.cjs'), "setTimeout(() => require('./store.cjs'), 20_000)\n")
+    writeFileSync(join(cwd, 'job.cjs'), 'process.exit(0)\n')
+    const command = ['node', 'slow.cjs', 'raw.cjs', 'job.cjs', '--seeds', '2', '--out', 'slow']
     expect((await warm([...command, '--untested', 'unreached-server:raw'], cwd)).code).toBe(0)
+    expect(readFileSync(join(cwd, 'slow/slow.scenario.mjs'), 'utf8')).toContain('duration: seconds(30)')
   })
 
   it.concurrent.each([
