@@ -52,8 +52,8 @@ function parseForms(text: string): unknown {
       listAs: 'array',
       setAs: 'set',
       tagHandlers: {
-        inst: (date) => date,
-        ...(strings.length > 0 && { text: (index) => strings[index as number] }),
+        inst: (date: unknown) => date,
+        ...(strings.length > 0 && { text: (index: unknown) => strings[index as number] }),
       },
     })
   } catch {
