@@ -28,7 +28,6 @@ const EXIT: ExitOptions = {
 const RESERVED = [
   'start',
   'receive',
-  'timeout',
   'listRetransmissions',
   'whilePaused',
   'killed',
@@ -40,13 +39,14 @@ const RESERVED = [
 ]
 
 function rejectReservedNames(server: ServerProcess): void {
-  const taken = RESERVED.find(
-    (name) => Reflect.get(server, name) !== Reflect.get(ServerProcess.prototype, name),
-  )
+  const isReplaced = (name: string): boolean =>
+    Reflect.get(server, name) !== Reflect.get(ServerProcess.prototype, name)
+  // A server with timers of its own may override `timeout`, and pass the others on.
+  const taken = typeof server.timeout === 'function' ? RESERVED.find(isReplaced) : 'timeout'
   if (taken === undefined) return
   throw new InputError(
     `${server.constructor.name}.${taken}`,
-    `the simulation calls this method of ServerProcess; give yours another name than ${RESERVED.join(', ')}`,
+    `the simulation calls this method of ServerProcess; give yours another name than ${RESERVED.join(', ')} and timeout`,
   )
 }
 
