@@ -13,7 +13,7 @@ PACKAGES_OF=2026-12-26
 
 # The type checker and the linter are written in Go. With more memory they collect garbage less often.
 export GOGC=400
-# The same for the tools that Node runs.
+# A larger young generation has the same effect on the tools that Node runs.
 LARGE_HEAP=--max-semi-space-size=64
 export PATH="$PATH:$work/prometheus/usr/bin:$work/mongodb/bin:$work/go/bin:$work/compose/bin:$work/runtimes/bin:$work/jest/node_modules/.bin"
 export SEEDBED_NEWEST_NODE="$work/node/bin/node"
@@ -87,7 +87,7 @@ prepare_wine() {
   flock --close "$work/conda.lock" timeout 600 .ci/wine "$work/wine" --install
 }
 
-# Installs what tests start. Without it, they would be skipped. The quick tier needs only the servers, jest and the second Node.
+# Installs the programs that tests start. Without them, those tests would be skipped. The quick tier needs only the servers, jest and the second Node.
 prepare_programs() {
   need debian newest_node
   from_conda mongodb "mongodb=$MONGODB"

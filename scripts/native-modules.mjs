@@ -11,7 +11,7 @@ const withSlashes = (/** @type {string} */ path) => path.replaceAll(sep, '/')
 const OUT = `${withSlashes(root)}build/native/`
 const asJavaScript = (/** @type {string} */ file) => file.replace(/\.ts$/, '.js')
 
-/** What the compiled files depend on, beside their sources. */
+/** The folder, the version of esbuild and this script. If one of them changes, all sources are compiled again. */
 const COMPILER = root + version + readFileSync(fileURLToPath(import.meta.url), 'utf8')
 
 /** Matches the compiled files. */

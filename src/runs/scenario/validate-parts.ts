@@ -179,7 +179,7 @@ function validateLatency(field: string, latency: unknown): void {
   throw invalidValue(field, latencySchema.message, latency, remedy)
 }
 
-/** Other tools set the rates of lost and duplicated messages with the network. */
+/** Rejects a rate of lost or duplicated messages. Other tools have it as an option of the network. */
 function rejectRates(field: string, options: unknown): void {
   for (const kind of ['loss', 'duplicate']) {
     const rate: unknown = Reflect.get(Object(options) as object, kind)

@@ -125,7 +125,7 @@ function formatEdn(fields: Record<string, unknown>): string {
 /** Matches the names that are valid keywords. */
 const KEYWORD = /^(?![-+.]?\d)[\w.*+!?-]+(?:\/(?![-+.]?\d)[\w.*+!?-]+)?$/
 
-/** Converts a value to EDN. Objects become maps with keywords as keys. EDN has no bytes, so they become a hexadecimal string, and no NaN or infinity, so these become symbols. */
+/** Converts a value to EDN. Objects become maps with keywords as keys. Bytes become a hexadecimal string. NaN and the infinities become symbols. */
 function toEdnValue(value: unknown): EDNVal {
   if (Array.isArray(value)) return value.map((item) => toEdnValue(item ?? null))
   if (isSet(value)) return new Set([...value].map(toEdnValue))

@@ -10,7 +10,7 @@ const MISPARSED_SYNTAX = /#[#"'<]|\d{16}|\\/
 const EDN_TOKEN =
   /#?"[^"\\]*(?:\\.[^"\\]*)*"|\\(?:u[\da-fA-F]{4}|[a-z]+|.)|(?<![^\s,[({])#(?:[#'][^\s,\])}]+|<.*?>(?=[\s,\])}]|$))|(?<![\w.+*!?$%&=<>/:#'-])[-+]?\d{16,}(?![\w./-])/gs
 
-/** Follows the value in a vector. The parser does not report each bracket without a partner, but then the vector does not end with this mark. */
+/** Follows the value in a vector. The parser may accept an unmatched bracket, but then the vector does not end with this mark. */
 const END_MARK = '$'
 
 const MIN_LONG_STRING = 24
