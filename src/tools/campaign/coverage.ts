@@ -1,6 +1,4 @@
 /** Runs further seeds while a campaign has gaps: first those of other shards, and then those after the last. */
-import { runWithGlobalsPatched } from '../../engine/kernel/guard/guard.js'
-import { getHosting } from '../../runs/run/hosting.js'
 import { addKeySituations } from '../../runs/run/key-situations.js'
 import { preventsCampaignPass } from '../../runs/run/run-result.js'
 import { addRun, type CampaignResult, countKeptRuns } from '../../runs/search/campaign-result.js'
@@ -77,7 +75,7 @@ export async function measureCoverage(
 
 /** Runs seeds on all threads, and returns their results in order. */
 async function runSeeds(
-  { code, executor, signal, listener }: CampaignJob,
+  { executor, signal, listener }: CampaignJob,
   given: readonly number[],
 ): Promise<AnnotatedRunSummary[]> {
   const waiting = [...given]
@@ -92,9 +90,6 @@ async function runSeeds(
       await executor.runSeeds(task, onRun, signal)
     }
   }
-  const runAll = (): Promise<unknown> => Promise.all(Array.from({ length: executor.size }, runTasks))
-  // Real programs modify built-in objects, so with them each run patches the globals again.
-  const { isIsolated } = getHosting(code.scenario.options(code.parameters))
-  await (isIsolated ? runAll() : runWithGlobalsPatched(runAll))
+  await Promise.all(Array.from({ length: executor.size }, runTasks))
   return runs.sort((a, b) => a.seed - b.seed)
 }
