@@ -86,10 +86,9 @@ export class KafkaNode extends ServerProcess {
     return this.#broker?.receive(message as PartitionedLogMessage, from)
   }
 
-  override async timeout(name: string): Promise<void> {
+  protected override async timeoutOfProtocol(name: string): Promise<void> {
     if (name === 'look') return this.#controller?.timeout()
     if (name === 'ping' || name === 'flush') return this.#broker?.timeout(name)
-    return super.timeout(name)
   }
 
   #accept({ address, write, close }: Peer, broker: KafkaBroker, handlers: Handlers): PeerHandler {

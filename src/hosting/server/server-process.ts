@@ -24,10 +24,13 @@ const EXIT: ExitOptions = {
   whileDown: (message) => (isSegment(message) ? refusalOf(message) : refusalOfDatagram(message)),
 }
 
-/** The methods through which the simulation drives a server. */
+/** The members through which the simulation drives a server. */
 const RESERVED = [
   'start',
   'receive',
+  'timeout',
+  'ports',
+  'connectionFaults',
   'listRetransmissions',
   'whilePaused',
   'killed',
@@ -39,15 +42,14 @@ const RESERVED = [
 ]
 
 function rejectReservedNames(server: ServerProcess): void {
-  const isReplaced = (name: string): boolean =>
-    Reflect.get(server, name) !== Reflect.get(ServerProcess.prototype, name)
-  // A server with timers of its own may override `timeout`, and pass the others on.
-  const taken = typeof server.timeout === 'function' ? RESERVED.find(isReplaced) : 'timeout'
-  if (taken === undefined) return
-  throw new InputError(
-    `${server.constructor.name}.${taken}`,
-    `the simulation calls this method of ServerProcess; give yours another name than ${RESERVED.join(', ')} and timeout`,
-  )
+  for (let own: object = server; own !== ServerProcess.prototype; own = Reflect.getPrototypeOf(own)!) {
+    const taken = RESERVED.find((name) => Object.hasOwn(own, name))
+    if (taken !== undefined)
+      throw new InputError(
+        `${server.constructor.name}.${taken}`,
+        `the simulation uses this member of ServerProcess; give yours another name than ${RESERVED.join(', ')}`,
+      )
+  }
 }
 
 /** The calls that work in a server. Libraries that it uses make them, such as an engine for queries. */
@@ -134,6 +136,9 @@ export abstract class ServerProcess implements Process, HostHooks {
   /** Receives what another node has sent with `effects.send`. Members of a cluster can use it instead of TCP. */
   protected receiveFromNode(_message: unknown, _from: NodeId): void | Promise<void> {}
 
+  /** Receives a timer that a protocol within the server has set with `env.setTimer`. @internal */
+  protected timeoutOfProtocol(_name: string): void | Promise<void> {}
+
   /** @internal */
   insteadOf(call: string): string | undefined {
     return SIMULATED.includes(call) ? undefined : 'use now(), random() or after() of the server'
@@ -176,6 +181,7 @@ export abstract class ServerProcess implements Process, HostHooks {
 
   /** @internal */
   timeout(name: string): Promise<void> {
+    if (this.#timers.named(name) === undefined) return this.timeoutOfProtocol(name) ?? RESOLVED
     this.#timers.fire(name)
     return RESOLVED
   }

@@ -185,25 +185,29 @@ it('a server sees how many bytes wait for a client', async () => {
   expect(unsent.slice(0, 2)).toEqual([100_000, 0])
 })
 
-it('names a field that hides a method of the simulation', async () => {
-  const create = (env: HostEnv) => Object.assign(new Shouter(env), { timeout: 5000 as never })
+it.each([
+  ['timeout', 5000],
+  ['timeout', () => Promise.resolve()],
+  ['ports', [7]],
+])('names the field %s, which hides a member of the simulation', async (name, value) => {
+  const create = (env: HostEnv) => Object.defineProperty(new Shouter(env), name, { value })
   const { violations } = await ask('server', {
     server: defineServer({ name: 'timed', options: {}, create })(),
   })
-  expect(violations[0].message).toContain(
-    'Shouter.timeout: the simulation calls this method of ServerProcess',
-  )
+  expect(violations[0].message).toContain(`Shouter.${name}: the simulation uses this member of ServerProcess`)
 })
 
 it('names a method that belongs to the simulation, and a server that was not called', async () => {
   class Clashing extends Shouter {
-    override start() {
+    override timeout() {
       return Promise.resolve()
     }
   }
   const clashing = defineServer({ name: 'clashing', options: {}, create: (env) => new Clashing(env) })
   const { violations } = await ask('server', { server: clashing() })
-  expect(violations[0].message).toContain('Clashing.start: the simulation calls this method of ServerProcess')
+  expect(violations[0].message).toContain(
+    'Clashing.timeout: the simulation uses this member of ServerProcess',
+  )
   expect(() => programs({ proxy: proxy as never })).toThrow(
     'programs.proxy: found the function proxy; expected its result: proxy()',
   )
