@@ -23,12 +23,12 @@ export function statOf(path: string): Stats | undefined {
   }
 }
 
-/** Writes a file without secrets, as `writeVerbatim` does. */
+/** Writes a text without secrets, as `writeVerbatim` does. Conceal JSON as data instead, because this may replace some of its numbers. */
 export const writeWhole = (path: string, text: string): void => writeVerbatim(path, concealSecrets(text))
 
 /**
  * Writes a file atomically: under a temporary name, which is then changed. Creates missing folders. Writes directly to devices such as
- * `/dev/stdout`. Use it for files that are read again, whose text has references in place of its secrets.
+ * `/dev/stdout`. Use it for a text whose secrets are already concealed, such as a report, or replaced by references.
  */
 export function writeVerbatim(path: string, text: string): void {
   if (isDevice(path)) return writeFileSync(path, text)

@@ -16,7 +16,7 @@ import { advise } from '../files/advise.js'
 import { quotedPath } from '../files/quoted.js'
 import type { Reference } from '../files/reference.js'
 import { isStored as hasLine, regressionsFile } from '../files/regressions.js'
-import { writeWhole } from '../files/write-whole.js'
+import { writeVerbatim } from '../files/write-whole.js'
 import { findCodeFrame } from './code-frame.js'
 import { needsNoOptions } from '../campaign/runner/describe-runner.js'
 import { formatFailureMessage, type NotesByHeading } from './failure-message.js'
@@ -180,7 +180,9 @@ function writeHtmlReport(
   { files, report, source }: TestContext,
 ): string | undefined {
   const page = report === true ? file?.replace(/\.json$/, '.html') : report
-  return page && files.attempt(page, () => writeWhole(page, runReport(result, { source }))) ? page : undefined
+  return page && files.attempt(page, () => writeVerbatim(page, runReport(result, { source })))
+    ? page
+    : undefined
 }
 
 /** Returns the reminder to commit the regression file, unless it already had the failure or the test runs in CI. */

@@ -206,6 +206,11 @@ describe('the filter', () => {
     ['as bytes', JSON.stringify([...Buffer.from(TOKEN)]), '[#]'],
   ])('finds a secret %s', (_, text, concealed) => expect(conceal(TOKEN, text)).toBe(concealed))
 
+  it('leaves an array of JSON that resembles a piece of a secret in hexadecimal', () => {
+    expect(conceal('tok_Zq0123Lw9Xc4', '{"ids":[30,31,32,33]}')).toBe('{"ids":[30,31,32,33]}')
+    expect(conceal('tok_Zq0123Lw9Xc4', '30 31 32 33')).toBe('#')
+  })
+
   it('finds the parts of a URL and of a private key', () => {
     const url = 'postgres://shop:p%40ss12@localhost:5432/shop?ticket=Xq7Zr2Lw9Xc4'
     expect(conceal(url, 'shop at localhost:5432/shop with p@ss12 and Xq7Zr2Lw9Xc4')).toBe(

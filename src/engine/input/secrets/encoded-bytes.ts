@@ -154,7 +154,7 @@ export function replaceEncoded(
     return whole.replace(notation.run, (run: string, at: number) => {
       if (ORDINARY.test(run) || withoutSecret.has(run)) return run
       // Long bytes are shown on several lines. An array of JSON is whole, and may begin like the end of a secret by chance.
-      const isArray = notation.name === 'numbers' && !/\s|\\n/.test(run)
+      const isArray = notation.name === 'numbers' ? !/\s|\\n/.test(run) : /^\d+,[\d,]+$/.test(run)
       const around = whole.slice(Math.max(0, at - CUT_DISTANCE), at + run.length + CUT_DISTANCE)
       const isCut = !isExact && (!isArray || CUT.test(around))
       const replaced = replaceRun(

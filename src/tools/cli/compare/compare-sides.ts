@@ -7,7 +7,7 @@ import { InputError, unknownWord } from '../../../engine/input/index.js'
 import { describeMeasures } from '../../report/comparison-legend.js'
 import { Exit } from '../exit-code.js'
 import { tryWrite } from '../files/unwritten.js'
-import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
+import { assertWritableFile, writeVerbatim } from '../../files/write-whole.js'
 import { Interrupt } from '../supervised/supervision.js'
 import { parseRunnable } from '../../files/reference.js'
 import { loadScenario, settings } from '../../load/scenario.js'
@@ -154,7 +154,7 @@ function formatExampleOption(parameters: Scenario['parameters']): string {
 
 async function writeComparison(path: string, found: Comparison): Promise<boolean> {
   const { comparisonReport } = await import('seedbed/report')
-  return tryWrite('--report', path, () => writeWhole(path, comparisonReport(found)))
+  return tryWrite('--report', path, () => writeVerbatim(path, comparisonReport(found)))
 }
 
 function getExitCode({ sides, seeds }: Comparison): Exit {

@@ -3,7 +3,8 @@ import { availableParallelism } from 'node:os'
 import { basename, join } from 'node:path'
 import { propertiesOf, type Lab } from 'seedbed/lab'
 import { Exit } from '../exit-code.js'
-import { assertWritableFolder, statOf, writeWhole } from '../../files/write-whole.js'
+import { assertWritableFolder, statOf, writeVerbatim, writeWhole } from '../../files/write-whole.js'
+import { concealData } from '../../../engine/input/secrets/conceal.js'
 import { quotedPath } from '../../files/quoted.js'
 import { print, printJson } from '../output/print.js'
 import { Progress } from '../output/progress.js'
@@ -127,7 +128,7 @@ async function evaluateSubmission(
 }
 
 const writeJson = (path: string, value: object): void =>
-  writeWhole(path, `${JSON.stringify(value, null, 2)}\n`)
+  writeVerbatim(path, `${JSON.stringify(concealData(value), null, 2)}\n`)
 
 function printGrades(grades: readonly Grade[]): void {
   const rows = grades.map((one) => {

@@ -9,9 +9,10 @@ import { RandomStreams } from 'seedbed/kernel'
 import { type RealNode, startNode } from 'seedbed/real'
 import { clientIds, drawPlan, serverIds } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
+import { concealJson } from '../../../engine/input/secrets/conceal.js'
 import { errorText } from '../../files/error-text.js'
 import { advise } from '../../files/advise.js'
-import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
+import { assertWritableFile, writeVerbatim } from '../../files/write-whole.js'
 import { Exit } from '../exit-code.js'
 import { rejectCombination } from '../options.js'
 import { print, printNote } from '../output/print.js'
@@ -49,7 +50,8 @@ export async function runWorkload(name: string, options: RealCommandArguments): 
   const run = new RealProcessRun(name, parts, options)
   const exit = await run.play()
   const history = run.history.operations()
-  if (history.length > 0) writeWhole(options.history, [...historyLines(history, 'json'), ''].join('\n'))
+  if (history.length > 0)
+    writeVerbatim(options.history, [...Array.from(historyLines(history, 'json'), concealJson), ''].join('\n'))
   const count = (outcome?: string): number => history.filter((one) => one.outcome === outcome).length
   print(
     `\nok ${count('ok')} · failed ${count('fail')} · outcome unknown ${count('info') + count()} · kills ${run.kills}`,

@@ -11,7 +11,7 @@ import { refused } from '../../files/bad-input.js'
 import { advise } from '../../files/advise.js'
 import { writeReference } from '../../files/reference.js'
 import { revealStored, type StoredFailure, usesRecording } from '../../files/stored-failures.js'
-import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
+import { assertWritableFile, writeVerbatim } from '../../files/write-whole.js'
 import type { LoadedFailureCode } from '../files/loaded.js'
 import { tryWriteAsync } from '../files/unwritten.js'
 import { Exit } from '../exit-code.js'
@@ -65,7 +65,7 @@ export async function replayFailure(
       const withStates = await rerunWithStates(played, result, around)
       const shown =
         result.verdict === 'pass' ? excuseIdleChecks(withStates, failure.violation.check) : withStates
-      writeWhole(report, runReport(shown, { command, around, source }))
+      writeVerbatim(report, runReport(shown, { command, around, source }))
     })
     if (isWritten) observed.push(`report to open: ${report}`)
   }

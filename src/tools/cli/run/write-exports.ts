@@ -1,7 +1,7 @@
 import { run, type RunResult } from 'seedbed'
 import { toMermaid, toPerfetto, toShiViz, toSvg } from 'seedbed/report'
 import type { ScenarioAndMutant, RunInput } from '../../campaign/rerun-with-states.js'
-import { writeWhole } from '../../files/write-whole.js'
+import { writeVerbatim } from '../../files/write-whole.js'
 import { tryWrite } from '../files/unwritten.js'
 import { getExportFormat } from '../options.js'
 
@@ -31,6 +31,6 @@ export async function writeExports(
   const result = await run(scenario, { ...options, ...(mutant && { mutant }) })
   return paths.flatMap((path) => {
     const { what, text } = formats[getExportFormat(path)!]
-    return tryWrite('--export', path, () => writeWhole(path, text(result))) ? [`${what}: ${path}`] : []
+    return tryWrite('--export', path, () => writeVerbatim(path, text(result))) ? [`${what}: ${path}`] : []
   })
 }

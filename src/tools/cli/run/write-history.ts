@@ -2,8 +2,8 @@ import { extname } from 'node:path'
 import type { RunResult } from 'seedbed'
 import { historyLines, type Operation } from 'seedbed/history'
 import { tryWrite } from '../files/unwritten.js'
-import { writeWhole } from '../../files/write-whole.js'
-import { concealJson } from '../../../engine/input/secrets/conceal.js'
+import { writeVerbatim } from '../../files/write-whole.js'
+import { concealJson, concealSecrets } from '../../../engine/input/secrets/conceal.js'
 
 /**
  * Writes the operations of the clients in one run, as JSON if the file name ends in `.json`, else as EDN.
@@ -12,14 +12,14 @@ import { concealJson } from '../../../engine/input/secrets/conceal.js'
  */
 export function writeHistory(path: string, { history }: RunResult): boolean {
   return tryWrite('--history', path, () =>
-    writeWhole(path, `${serializeHistory(history, extname(path).toLowerCase())}\n`),
+    writeVerbatim(path, `${serializeHistory(history, extname(path).toLowerCase())}\n`),
   )
 }
 
 function serializeHistory(history: readonly Operation[], ending: string): string {
   const json = ['.json', '.jsonl', '.ndjson'].includes(ending)
-  const lines = [...historyLines(toJepsenHistory(history), json ? 'json' : 'edn')].map((line) =>
-    json ? concealJson(line) : line,
+  const lines = [...historyLines(toJepsenHistory(history), json ? 'json' : 'edn')].map(
+    json ? concealJson : concealSecrets,
   )
   return ending === '.json' ? `[\n${lines.join(',\n')}\n]` : lines.join('\n')
 }

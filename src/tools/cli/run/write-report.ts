@@ -5,7 +5,7 @@ import type { CampaignOutcome } from '../../campaign/outcome.js'
 import type { SavedFailure } from '../../campaign/saved-failure.js'
 import { type ScenarioAndMutant, type RunInput, rerunWithStates } from '../../campaign/rerun-with-states.js'
 import { advise } from '../../files/advise.js'
-import { writeWhole } from '../../files/write-whole.js'
+import { writeVerbatim } from '../../files/write-whole.js'
 import { tryWriteAsync } from '../files/unwritten.js'
 import type { RunJob } from './prepare.js'
 import { countFailedRuns } from '../../campaign/findings.js'
@@ -31,7 +31,7 @@ export async function writeRunReport(
   options: RunReportOptions = {},
 ): Promise<boolean> {
   return tryWriteAsync('--report', path, async () =>
-    writeWhole(
+    writeVerbatim(
       path,
       runReport(withFinalVerdict(await rerunWithStates(played, input, options.around), input), options),
     ),
@@ -72,7 +72,7 @@ export async function writeCampaignReport(
   )
   const summaries = counted.map((run) => judged.get(run.seed) ?? run)
   return tryWriteAsync('--report', path, async () =>
-    writeWhole(path, await renderCampaignPage(job, judgement, summaries)),
+    writeVerbatim(path, await renderCampaignPage(job, judgement, summaries)),
   )
 }
 

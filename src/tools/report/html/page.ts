@@ -75,7 +75,17 @@ ${pictureStyle}${viewsStyle}
 @media print { .overview, .controls button { display: none } }
 `
 
-/** Returns a complete page in one file, which needs no network access. */
+/** Matches the result of `embedJson`. */
+const EMBEDDED_JSON = /(<script type="application\/json"[^>]*>[^<]*<\/script>)/
+
+/** Embedded data have no secrets any more. Their numbers may resemble the bytes of one, and a name in their place would be no JSON. */
+const concealMarkup = (html: string): string =>
+  html
+    .split(EMBEDDED_JSON)
+    .map((part, i) => (i % 2 === 0 ? concealSecrets(part) : part))
+    .join('')
+
+/** Returns a complete page without secrets in one file, which needs no network access. */
 export function renderPage(title: string, body: string, script = '', moreStyle = ''): string {
   return `<!doctype html>
 <html lang="en">
@@ -88,7 +98,7 @@ export function renderPage(title: string, body: string, script = '', moreStyle =
 </head>
 <body>
 <main>
-${concealSecrets(body)}
+${concealMarkup(body)}
 </main>
 ${script === '' ? '' : `<script>${script}</script>`}
 </body>

@@ -88,7 +88,7 @@ export function toPerfetto(result: RunResult): PerfettoTrace {
     })
   return {
     displayTimeUnit: 'ms',
-    otherData: { scenario, seed: String(seed), digest },
+    otherData: { scenario: concealData(scenario), seed: String(seed), digest },
     traceEvents: concealData([...tracks.names, ...tracks.events]),
   }
 }

@@ -1,8 +1,10 @@
 import { Script } from 'node:vm'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { at, invariant, run, scenario, type Env, type Process } from 'seedbed'
 import { campaignReport, runReport } from 'seedbed/report'
 import { campaign, type RunSummary } from 'seedbed/search'
+import { embedJson, renderPage } from '../../../../src/tools/report/html/page.js'
+import { storyOf } from '../story-of.js'
 
 type Hello = { type: string }
 const nasty = '</script><img src=x onerror=alert(1)>'
@@ -126,4 +128,14 @@ describe('the HTML report of a campaign', () => {
     expect(html.match(/class="bar-fail"/g)).toHaveLength(1)
     expect(html.match(/class="bar-pass"/g)!.length).toBeLessThan(400)
   })
+})
+
+it('a page conceals secrets, and leaves the numbers of its data that resemble their bytes', () => {
+  const token = 'tok_Zq0123Lw9Xc4'
+  vi.stubEnv('PAGE_TOKEN', token)
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const data = { ids: [48, 49, 50, 1000], text: 'cut…', token }
+  const html = renderPage('a', `<p>${token}</p>${embedJson('story', data)}<p>${token}</p>`)
+  expect(html).not.toContain(token)
+  expect(storyOf(html)).toEqual({ ...data, token: '${PAGE_TOKEN}' })
 })
