@@ -82,7 +82,7 @@ export default defineConfig({
           server,
           chaiConfig: { truncateThreshold: 0 },
           tags,
-          setupFiles: [...setupFiles, 'test/async-hook-leaks.ts'],
+          setupFiles: [...setupFiles, 'test/async-hook-leaks.ts', 'test/former-secrets.ts'],
           include: ['{test,servers,protocols,scenarios,studio}/**/*.test.{ts,js}'],
           exclude: ['test/{e2e,runners}/**', ...inBrowser, ...rules],
           // Files share a process, as scenarios do in a campaign: what one of them leaves behind fails another.
