@@ -13,12 +13,13 @@ interface Site {
 
 const LAB = '#/labs/circuit-breaker'
 const OUTLINE = '\n- lesson: timeouts\n- lab: circuit-breaker\n'
+/** Its last line has a comment, because the editor may indent a typed line that has only a brace. */
 const THROWS = `export class Shop {
   constructor(env) { this.env = env }
   serve() {
     this.env.send(this.env.peers[0], { type: 'charge', id: 'a', amount: [[[[new Map()]]]] })
   }
-}`
+} // Shop`
 
 const code = (page: Page) => page.innerText('.cm-content')
 const status = (page: Page) => page.innerText('[role=status]')
