@@ -87,13 +87,13 @@ prepare_wine() {
   flock --close "$work/conda.lock" timeout 600 .ci/wine "$work/wine" --install
 }
 
-# Installs the programs that tests start. Without them, those tests would be skipped. The quick tier needs only the servers, jest and the second Node.
+# Installs the programs that tests start. Without them, those tests would be skipped. The quick tier needs only the servers and jest.
 prepare_programs() {
-  need debian newest_node
+  need debian
   from_conda mongodb "mongodb=$MONGODB"
   npm install --no-audit --no-fund --ignore-scripts --before "$PACKAGES_OF" --prefix "$work/jest" "jest@$JEST"
   [ "$tier" = full ] || return 0
-  need chromium
+  need chromium newest_node
   from_debian golang-github-hashicorp-raft-boltdb-dev golang-github-coreos-bbolt-dev
   from_conda go "go-nocgo=$GO"
   from_conda compose "docker-compose=$COMPOSE"

@@ -59,7 +59,7 @@ describe.skipIf(process.platform !== 'linux')('.ci/run', () => {
     expect(calls.split('\n')).toEqual([...new Set(calls.split('\n'))])
   })
 
-  const quick = ['long', 'newest-node', 'runners', 'site', 'skips', 'start', 'static', 'test']
+  const quick = ['long', 'site', 'skips', 'start', 'static', 'test']
 
   it.each([
     ['Unreleased', [], 'test:quick', quick],
@@ -79,8 +79,8 @@ describe.skipIf(process.platform !== 'linux')('.ci/run', () => {
     expect(ci(['static']).calls).not.toMatch(/apt-get|mongodb/)
   })
 
-  it('installs Go, Bun and Deno only for the full tier', () => {
-    expect(ci(['quick']).calls).not.toMatch(/go-nocgo|bun=|deno=|chromium/)
+  it('installs Go, Bun, Deno and the newest Node only for the full tier', () => {
+    expect(ci(['quick']).calls).not.toMatch(/go-nocgo|bun=|deno=|chromium|nodejs=/)
     expect(ci(['full']).calls).toMatch(/go-nocgo.*bun=.*deno=/s)
   })
 
