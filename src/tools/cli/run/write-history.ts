@@ -18,10 +18,10 @@ export function writeHistory(path: string, { history }: RunResult): boolean {
 
 function serializeHistory(history: readonly Operation[], ending: string): string {
   const json = ['.json', '.jsonl', '.ndjson'].includes(ending)
-  const lines = [...historyLines(toJepsenHistory(history), json ? 'json' : 'edn')].map(
-    json ? concealJson : concealSecrets,
-  )
-  return ending === '.json' ? `[\n${lines.join(',\n')}\n]` : lines.join('\n')
+  const lines = [...historyLines(toJepsenHistory(history), json ? 'json' : 'edn')]
+  if (!json) return concealSecrets(lines.join('\n'))
+  const concealed = lines.map(concealJson)
+  return ending === '.json' ? `[\n${concealed.join(',\n')}\n]` : concealed.join('\n')
 }
 
 /**
