@@ -209,6 +209,7 @@ describe('the filter', () => {
   it('leaves an array of JSON that resembles a piece of a secret in hexadecimal', () => {
     expect(conceal('tok_Zq0123Lw9Xc4', '{"ids":[30,31,32,33]}')).toBe('{"ids":[30,31,32,33]}')
     expect(conceal('tok_Zq0123Lw9Xc4', '30 31 32 33')).toBe('#')
+    expect(conceal('4929173650281', '[34,39,32,39,31,37,33,36,35,30,32,38,31]')).toBe('[#]')
   })
 
   it('finds the parts of a URL and of a private key', () => {
