@@ -47,7 +47,7 @@ function rejectReservedNames(server: ServerProcess): void {
     if (taken !== undefined)
       throw new InputError(
         `${server.constructor.name}.${taken}`,
-        `the simulation uses this member of ServerProcess; give yours another name than ${RESERVED.join(', ')}`,
+        `the simulation uses this member of ServerProcess; rename yours. These names are reserved: ${RESERVED.join(', ')}`,
       )
   }
 }

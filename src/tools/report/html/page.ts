@@ -78,7 +78,7 @@ ${pictureStyle}${viewsStyle}
 /** Matches the result of `embedJson`. */
 const EMBEDDED_JSON = /(<script type="application\/json"[^>]*>[^<]*<\/script>)/
 
-/** Embedded data have no secrets any more. Their numbers may resemble the bytes of one, and a name in their place would be no JSON. */
+/** Skips embedded data, which `embedJson` has concealed. The text filter could replace their numbers, and so break the JSON. */
 const concealMarkup = (html: string): string =>
   html
     .split(EMBEDDED_JSON)
