@@ -111,8 +111,6 @@ const modulesOf = {
     ],
     // Members of clusters, their transport, storage and clients.
     cluster: ['input', 'kernel', 'check', 'scenario', 'machine', 'node', 'go', 'programs', 'system'],
-    // The copies of a scenario's modules for the test for shared state.
-    copies: ['kernel', 'search', 'system', 'load', 'campaign', 'node'],
     // Programs that speak Maelstrom's protocol, and its workloads.
     maelstrom: [
       'input',
@@ -243,7 +241,6 @@ const alsoImported = {
   load: [...publicSources, '^scenarios/by-name\\.ts$'],
   check: ['^src/engine/kernel/(error-message|hash|member-state)\\.ts$'],
   campaign: publicSources,
-  copies: publicSources,
   cluster: [plugIn, '^src/index\\.ts$'],
   // Code that a member loads may import seedbed, and gets the test's copy.
   node: ['^src/index\\.ts$'],

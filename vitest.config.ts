@@ -77,8 +77,6 @@ export default defineConfig({
         plugins,
         test: {
           name: 'unit',
-          // Loading a test file again would load the library's sources with it. The tests of shared state remove this.
-          env: { SEEDBED_RELOAD: '0' },
           server,
           chaiConfig: { truncateThreshold: 0 },
           tags,

@@ -2,10 +2,9 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { recordEarlierFix } from './earlier-fix.js'
-import { NO_RELOADING } from './no-reloading.js'
 import { UserProject } from './user-project.js'
 
-const project = new UserProject(NO_RELOADING)
+const project = new UserProject()
 afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
 
 const imports = "import { invariant, nemesis, scenario } from 'seedbed'"
@@ -45,7 +44,7 @@ import counting from './counting.js'
 test('counts', () => assertPasses(counting, { seeds: 5 }))
 `,
     )
-    const found = await project.shell('node --test counting.test.js', { SEEDBED_RELOAD: '' })
+    const found = await project.shell('node --test counting.test.js')
     expect(found.code).toBe(1)
     expect(found.text).toContain('counting violates few')
     expect(found.text).toMatch(/^ +event +at 30 ms, on n1: its timer "tick"$/m)

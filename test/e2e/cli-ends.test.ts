@@ -2,7 +2,6 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { folder, seedbed, struckAt } from './command.js'
-import { NO_RELOADING } from './no-reloading.js'
 
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
@@ -27,7 +26,7 @@ export default scenario({ name: '${name}', servers: { count: 1, process: Server 
 }
 
 const run = (file: string, ...more: string[]) =>
-  seedbed(['run', file, '--seed', '1', '--no-shrink', ...more], cwd, NO_RELOADING)
+  seedbed(['run', file, '--seed', '1', '--no-shrink', ...more], cwd)
 
 describe('seedbed run with a scenario that would terminate the process', () => {
   it.concurrent.each([

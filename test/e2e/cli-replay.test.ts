@@ -2,14 +2,13 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { failing, folder, objects, seedbed, text, warm } from './command.js'
-import { NO_RELOADING } from './no-reloading.js'
 
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
 /** Stores the failure of seed 4 in a folder, and returns the result of its run. */
 const fail = async (out: string) =>
-  objects(await warm(failing(out, '--seed', '4', '--no-shrink', '--json'), cwd, NO_RELOADING))[0]
+  objects(await warm(failing(out, '--seed', '4', '--no-shrink', '--json'), cwd))[0]
 
 describe('seedbed replay', () => {
   it.concurrent('reproduces a failure in a new process: same digest, same violation', async () => {

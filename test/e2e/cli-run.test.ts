@@ -3,12 +3,11 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { lacksUnix } from '../host.js'
 import { failing, folder, objects, seedbed, struckAt, text, warm } from './command.js'
-import { NO_RELOADING } from './no-reloading.js'
 
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
-const quick = (args: readonly string[]) => warm(args, cwd, NO_RELOADING)
+const quick = (args: readonly string[]) => warm(args, cwd)
 
 it('in CI, a failed campaign names a command that needs only the seed', async () => {
   const args = [
@@ -89,11 +88,7 @@ describe('seedbed run --seed', () => {
   })
 
   it.concurrent("sends the scenario's own output to stderr with --json", async () => {
-    const printed = await seedbed(
-      ['run', 'pings.ts', '--seed', '1', '--set', 'talk=true', '--json'],
-      cwd,
-      NO_RELOADING,
-    )
+    const printed = await seedbed(['run', 'pings.ts', '--seed', '1', '--set', 'talk=true', '--json'], cwd)
     expect(objects(printed)).toHaveLength(1)
     expect(printed.stderr).toContain('a scenario talks')
   })

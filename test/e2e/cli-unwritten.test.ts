@@ -3,20 +3,19 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, inject, it } from 'vitest'
 import { failing, folder, seedbed, text } from './command.js'
-import { NO_RELOADING } from './no-reloading.js'
 
 const here = folder()
 afterAll(() => rmSync(here, { recursive: true }))
 
 const main = join(inject('project'), 'node_modules/seedbed/dist/cli/main.js')
 
-const run = (args: readonly string[]) => seedbed([...args, '--workers', '1'], here, NO_RELOADING)
+const run = (args: readonly string[]) => seedbed([...args, '--workers', '1'], here)
 
 /** Runs the command in a shell, with something behind it; the first line that comes out, and its exit code. */
 function before(behind: string, ...args: string[]): Promise<string> {
   const words = [process.execPath, main, ...args, '--workers', '1'].map((word) => `'${word}'`).join(' ')
   return new Promise((resolve) => {
-    const env = { ...process.env, NO_COLOR: '1', ...NO_RELOADING }
+    const env = { ...process.env, NO_COLOR: '1' }
     execFile('sh', ['-c', `{ ${words}; echo "exit $?" >&2; } ${behind}`], { cwd: here, env }, (_, out, err) =>
       resolve(out + err),
     )

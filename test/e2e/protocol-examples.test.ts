@@ -32,8 +32,6 @@ it('the examples in the protocol READMEs pass without a warning', async () => {
     {
       // The default runs up to 1,000 seeds of each. The tests of the families search for bugs.
       SEEDBED_SEEDS: '5',
-      // This project lacks the compiler, so each test would start a thread only to find that it cannot load its file again.
-      SEEDBED_RELOAD: '0',
     },
   )
   expect(code, text).toBe(0)

@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
 import { lacksUnix } from '../host.js'
-import { NO_RELOADING } from './no-reloading.js'
 import { UserProject, type Shown } from './user-project.js'
 
 const right = readFileSync(join(root, 'test/e2e/fixtures/register.ts'), 'utf8')
@@ -18,7 +17,7 @@ import register from './register.js'
 simTest(register, { seeds: 60 })
 `
 
-const project = new UserProject(NO_RELOADING)
+const project = new UserProject()
 afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
 
 const IN_ONE_PROCESS = '--maxWorkers 1 --no-isolate'
@@ -35,7 +34,7 @@ describe.skipIf(lacksUnix('a POSIX shell'))("a bug in a user's project", () => {
     expect(wrong).not.toBe(right)
     project.write('register.ts', wrong)
     project.write('register.test.ts', test)
-    found = await project.shell('node_modules/.bin/vitest run', { SEEDBED_RELOAD: '' })
+    found = await project.shell('node_modules/.bin/vitest run')
     // A file that an earlier version wrote is read too.
     project.write('released.test.ts', test)
     project.write('released.test.ts.seedbed.json', released)

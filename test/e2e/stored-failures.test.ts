@@ -7,10 +7,9 @@ import { root } from '../../scripts/entries.mjs'
 import { lacksUnix } from '../host.js'
 import { warm } from './command.js'
 import { attachDebugger } from './debugger.js'
-import { NO_RELOADING } from './no-reloading.js'
 import { UserProject } from './user-project.js'
 
-const project = new UserProject(NO_RELOADING)
+const project = new UserProject()
 afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
 const seedbed = (args: string) => project.shell(`node_modules/.bin/seedbed ${args}`)
 
@@ -22,7 +21,7 @@ const FAILURE = 'seedbed-failures/*.min.json'
 describe.skipIf(lacksUnix('a POSIX shell'))('stored failures', () => {
   beforeAll(async () => {
     project.write('pay.ts', PAY)
-    await warm(['run', 'pay.ts', '--workers', '1', '--bail'], project.folder, NO_RELOADING)
+    await warm(['run', 'pay.ts', '--workers', '1', '--bail'], project.folder)
   })
 
   it('can be adopted into a test and replayed through it, and a renamed test is reported', async () => {

@@ -4,7 +4,6 @@ import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { warm } from './command.js'
-import { NO_RELOADING } from './no-reloading.js'
 import { UserProject } from './user-project.js'
 
 /** The ways to start a campaign from code. They share its implementation, so a scenario needs only those that could treat it differently. */
@@ -68,8 +67,7 @@ export function verdictSuite(file: string, rows: readonly Row[]): void {
     const own = hasState ? `${++copies}-${file}` : file
     if (hasState) project.write(own, project.read(file))
     const args = `run ${own}#${name} --seeds ${outages ? 100 : seeds} --no-shrink --workers 1 ${options}`
-    // The callers test the other scenarios for shared state.
-    return warm(args.split(' '), project.folder, hasState ? {} : NO_RELOADING)
+    return warm(args.split(' '), project.folder)
   }
 
   describe(`the scenarios of ${file} get one verdict`, () => {

@@ -29,7 +29,6 @@ const GAP_CODES = [
   'recovery-inconclusive',
   'replacement-unused',
   'route-never-succeeds',
-  'scenario-not-reloadable',
   'server-stays-silent',
   'shared-built-in',
   'shared-state-untested',

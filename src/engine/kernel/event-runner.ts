@@ -188,6 +188,7 @@ export class EventRunner {
   actInBackground(node: SimNode, act: () => void): void {
     const { turn } = this.parts
     turn.node = node
+    turn.onActing?.(node)
     turn.steps.begin()
     try {
       act()
@@ -232,6 +233,7 @@ export class EventRunner {
   private begin(node: SimNode): Process {
     const { turn } = this.parts
     turn.node = node
+    turn.onActing?.(node)
     turn.steps.begin()
     node.elapsed = node.slowness
     return node.process!

@@ -1,3 +1,4 @@
+import { markAsProbe } from '../node/graph/guarded-imports.js'
 import { InputError, invalidArgument, invalidValue } from '../../engine/input/index.js'
 import type { HostEnv, ProcessFactory } from '../../engine/kernel/index.js'
 import type { Servers } from '../../runs/scenario/index.js'
@@ -331,12 +332,15 @@ async function loadPristine(files: readonly string[]): Promise<Map<string, unkno
   const start = async ({ loadModule }: ClusterMember): Promise<void> => {
     const copy = new Map<string, unknown>()
     copies.push(copy)
+    markAsProbe()
     for (const file of files) copy.set(file, await loadModule(onMachine(file)).catch(() => undefined))
   }
-  await run(scenario({ name: 'modules', servers: cluster(start, { count: 2 }), duration: 2, checks: [] }), {
-    seed: 0,
-    quiet: true,
-  })
+  const servers = cluster(start, { count: 1 })
+  for (const [seed, startDate] of ['2030-01-01', '2031-02-02T02:02Z'].entries())
+    await run(scenario({ name: 'modules', servers, duration: 2, startDate, checks: [] }), {
+      seed,
+      quiet: true,
+    })
   return copies
 }
 

@@ -2,7 +2,6 @@
 import { types } from 'node:util'
 import { cloneBytes, isObjectPrototype, isUint8Array } from '../../engine/input/any-realm.js'
 import { areSameBytes } from '../../engine/input/bytes.js'
-import { copyHooks } from '../../engine/kernel/scenario-copies.js'
 import { current } from '../node/incarnation.js'
 import { rejectLocalClass } from '../node/member-modules/member-mistakes.js'
 
@@ -215,13 +214,9 @@ function createClassRestorer(
     const own =
       address && (isSameVersion ? classes?.prototypeAt(address) : classes?.counterpartOf(address, prototype))
     if (own === null) return restore?.(fields) ?? fields
-    return Object.setPrototypeOf(restore?.(fields) ?? fields, own ?? translateClass(prototype)) as object
+    return Object.setPrototypeOf(restore?.(fields) ?? fields, own ?? prototype) as object
   }
 }
-
-/** Returns the class in the receiver's copy of the test's modules. Only the test for shared state has such copies. */
-const translateClass = (prototype: object | null): object | null =>
-  prototype && (copyHooks.translateClass?.(prototype) ?? prototype)
 
 /**
  * Returns a shallow copy. It prefers `Object.assign`, because in Node 20 each spread copy gets its own hidden class when it is frozen, which

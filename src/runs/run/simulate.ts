@@ -6,7 +6,6 @@ import { intersectUnreached } from '../../engine/kernel/unreached-code.js'
 import type { Violation } from '../../checks/check/index.js'
 import { invalidValue } from '../../engine/input/index.js'
 import { canUseLightGuard } from '../../engine/kernel/guard/index.js'
-import { copyHooks } from '../../engine/kernel/scenario-copies.js'
 import type { Watch } from '../../engine/kernel/guard/world-guard.js'
 import type { Scenario, ScenarioOptions } from '../scenario/index.js'
 import { addExtraClients } from '../scenario/node-ids.js'
@@ -74,7 +73,6 @@ export async function simulate(
   seed: number,
   options: SimulateOptions,
 ): Promise<RunResult> {
-  if (copyHooks.onScenario !== undefined) throw new Error('it runs a simulation first')
   const { scenario, parts } = subject
   let plan = withLegacy(options.adapt ? given : toStoryRelativeTimes(given, parts), subject.legacy)
   const runs = new PlanRuns()

@@ -1,6 +1,23 @@
 import { invalidValue } from '../../engine/input/index.js'
 import { isObjectOrFunction } from '../../engine/input/is-object.js'
-import { copyHooks } from '../../engine/kernel/scenario-copies.js'
+import { shareAcrossCopies } from '../../engine/input/copies.js'
+
+const externals = shareAcrossCopies('external', new WeakSet<object>())
+
+export const isExternal = (object: object): boolean => externals.has(object)
+
+/** The objects that `external` returns during `withExternals`. */
+const building = shareAcrossCopies<{ services?: unknown[]; index: number }>('external-of-build', { index: 0 })
+
+/** Calls `build`, whose calls of `external` return the objects in `services`, in order. Further calls add theirs. */
+export function withExternals<T>(services: unknown[], build: () => T): T {
+  Object.assign(building, { services, index: 0 })
+  try {
+    return build()
+  } finally {
+    delete building.services
+  }
+}
 
 /**
  * Declares that an object stands for a service outside the simulated nodes, such as a payment provider. All servers may share it, and it
@@ -19,5 +36,6 @@ import { copyHooks } from '../../engine/kernel/scenario-copies.js'
  */
 export function external<T extends object>(service: T): T {
   if (!isObjectOrFunction(service)) throw invalidValue('external', 'an object or a function', service)
-  return copyHooks.shareService?.(service) ?? service
+  externals.add(service)
+  return building.services ? ((building.services[building.index++] ??= service) as T) : service
 }

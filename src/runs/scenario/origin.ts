@@ -1,5 +1,4 @@
 import { parseStackFrame } from '../../engine/input/index.js'
-import { copyHooks } from '../../engine/kernel/scenario-copies.js'
 
 /** The key of a scenario's creation stack. It is a property instead of a WeakMap, because a process may load this module twice. */
 const CREATION_STACK_KEY = Symbol.for('seedbed.origin')
@@ -7,7 +6,6 @@ const CREATION_STACK_KEY = Symbol.for('seedbed.origin')
 /** Records the stack at which a scenario is created, so that worker threads can find and load its module. */
 export function recordCreationStack<T extends { readonly options: object }>(scenario: T): T {
   Object.defineProperty(scenario.options, CREATION_STACK_KEY, { value: new Error() })
-  copyHooks.onScenario?.(scenario)
   return scenario
 }
 

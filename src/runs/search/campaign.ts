@@ -35,6 +35,7 @@ import { type RunSummary, type SmokeResult, preventsCampaignPass } from '../run/
 import { run, seedRunner } from '../run/run.js'
 import type { Strategy } from '../run/strategies/index.js'
 import { confirmFailures, examineChecks, Repetition, runFromSnapshot } from './probes/index.js'
+import { recordServerState } from './reflection/server-state.js'
 import { OuterStateSnapshot } from './reflection/outer-state.js'
 import { instantiateScenario } from '../run/scenario-instance.js'
 import { RunRecord, withRecord } from '../run/run-record.js'
@@ -153,6 +154,7 @@ export async function campaign(scenario: Scenario, given: CampaignOptions): Prom
   const { seeds, from = 0, parameters, mutant, strategy, signal, runner } = options
   const known = [...(options.known ?? [])]
   const outer = runner === undefined ? OuterStateSnapshot.take(scenario, parameters) : undefined
+  recordServerState(scenario, parameters)
   const repetition = new Repetition(recorded, from, { parameters, mutant, strategy, signal, outer })
   for (const one of known)
     if (one.seed >= from && one.seed < from + seeds) repetition.look(one, 'any-version')

@@ -1,11 +1,17 @@
 import { relative } from 'node:path'
 import { run, type Scenario } from 'seedbed'
 import { type Outliving, runAlone, type RunSummary } from 'seedbed/search'
-import type { ScenarioOrigin } from '../../runs/search/probes/index.js'
+import { recordServerState } from '../../runs/search/internal.js'
 import { InputError } from '../../engine/input/index.js'
 import { OuterStateSnapshot } from '../../runs/search/reflection/outer-state.js'
+import { statOf } from '../files/write-whole.js'
 import type { Reference } from '../files/reference.js'
 import type { Subject } from '../load/subject.js'
+import { findMockedImport, describeImport } from './runner/mocked-imports.js'
+import { findRunnerModules } from './runner/runner-modules.js'
+import { getCurrentTest } from './current-test.js'
+import { isScenario } from '../../runs/scenario/scenario.js'
+import { getOriginalScenario } from '../../runs/run/run-record.js'
 import { getCampaignHooks } from './hooks.js'
 import { findImportMismatch } from './import-mismatch.js'
 import {
@@ -48,9 +54,9 @@ export class InMemorySource implements ScenarioSource {
   constructor(
     private readonly code: CodeUnderTest,
     readonly guess: Reference | undefined,
-    readonly origin: ScenarioOrigin,
   ) {
     this.outer = OuterStateSnapshot.take(code.scenario, code.parameters)
+    recordServerState(code.scenario, code.parameters)
   }
 
   /** Returns what another thread needs to load the scenario from its module. The loaded code may differ from this thread's. */
@@ -58,14 +64,23 @@ export class InMemorySource implements ScenarioSource {
     return (await this.locate())?.subject
   }
 
-  /** Returns what the CLI needs to load the scenario, or undefined if the CLI would load different code. */
-  async subject(): Promise<Subject | undefined> {
-    return (await this.difference()) === undefined ? this.exported() : undefined
+  /** Returns the export that is the scenario. It reads the test runner's own instance of the module, and loads none of the user's code. */
+  async findExport(): Promise<Reference | undefined> {
+    const { guess, code } = this
+    if (guess?.file === undefined) return (await this.exported())?.reference
+    if (guess.member !== undefined) return guess
+    const exports = (await findRunnerModules(getCurrentTest(), [guess.file])).get(guess.file)
+    const scenarios = Object.entries(exports ?? {}).filter(([, value]) => isScenario(value))
+    const own = scenarios
+      .filter(([, value]) => value === getOriginalScenario(code.scenario))
+      .map(([name]) => name)
+    if (own.length === 0) return undefined
+    return own.includes('default') || own.length === scenarios.length ? guess : { ...guess, member: own[0] }
   }
 
   /** Returns what seedbed's loader needs to load the scenario for `step`. @throws InputError if it would load different code */
   async subjectFor(step: string): Promise<Subject | undefined> {
-    const difference = await this.difference()
+    const difference = (await this.describeMock()) ?? (await this.difference())
     if (difference !== undefined)
       throw new InputError(
         'scenario',
@@ -139,6 +154,15 @@ export class InMemorySource implements ScenarioSource {
     return all
   }
 
+  /** Describes a mocked module that seedbed's loader would run. */
+  private async describeMock(): Promise<string | undefined> {
+    const { guess, code } = this
+    if (guess?.file === undefined || statOf(guess.file) === undefined) return undefined
+    const { untested } = code.scenario.options(code.parameters)
+    const mocked = await findMockedImport(guess.file, getCurrentTest(), untested)
+    return mocked && `${describeImport(mocked)} has a mock`
+  }
+
   /** Describes a difference between the code that seedbed's loader loads and this thread's code, if one is found. */
   private async difference(): Promise<string | undefined> {
     const there = await (await this.locate())?.inspect<LoaderSnapshot | undefined>('likeness')
@@ -161,6 +185,8 @@ export class InMemorySource implements ScenarioSource {
   private async searchModule(): Promise<ModuleSource | string> {
     const { guess, code } = this
     if (guess === undefined) return this.obstacle
+    const mock = await this.describeMock()
+    if (mock !== undefined) return mock
     const { parameters, mutant, strategy } = code
     const module = new ModuleSource({
       reference: guess,

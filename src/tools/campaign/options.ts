@@ -20,7 +20,6 @@ import { CAMPAIGN_WORKER_FILE } from './source.js'
 import { servedFile } from './threads/thread.js'
 import type { AcceptedFailures } from './findings.js'
 import type { CodeUnderTest } from './code-under-test.js'
-import { getCurrentTest } from './current-test.js'
 import { getCampaignHooks } from './hooks.js'
 import { type JudgeOptions, pickSettings } from './declared-options.js'
 
@@ -39,13 +38,13 @@ interface Acceptance {
 /**
  * Creates a campaign job from options that have already been validated individually.
  *
- * @param options - `startedFile` is the file that the test runner has started, and `title` that of the test
+ * @param options - `startedFile` is the file that the test runner has started
  * @param caller - the file to which paths are relative
  * @throws InputError
  */
 export async function createCampaignJob(
   scenario: Scenario,
-  options: JudgeOptions & Partial<Record<'startedFile' | 'title', string | undefined>>,
+  options: JudgeOptions & { readonly startedFile?: string | undefined },
   caller: string | undefined,
   listener: CampaignListener = {},
   acceptance: Acceptance = { accepts: false },
@@ -60,10 +59,7 @@ export async function createCampaignJob(
   const code = resolveCodeUnderTest(scenario, options)
   const programs = getCampaignHooks(code)
   const module = await findScenarioModule(code, options.module, caller, options.startedFile)
-  const source = new InMemorySource(code, module, {
-    module: module?.file,
-    ...findTest(options, caller),
-  })
+  const source = new InMemorySource(code, module)
   const job: Omit<ApiCampaignJob, 'outages'> = {
     ...pickSettings(options),
     code,
@@ -91,14 +87,6 @@ export async function createCampaignJob(
       'only programs with a plain nemesis() and the fault model inProduction are tested with the standard outages. Remove this option',
     )
   return { ...job, outages: outages && countsOutages }
-}
-
-function findTest(
-  { startedFile, title }: Partial<Record<'startedFile' | 'title', string | undefined>>,
-  caller: string | undefined,
-): Record<'testFile' | 'title', string | undefined> {
-  const current = getCurrentTest()
-  return { testFile: startedFile ?? current.file ?? caller, title: title ?? current.title }
 }
 
 function resolveCodeUnderTest(scenario: Scenario, { mutant, ...options }: JudgeOptions): CodeUnderTest {
@@ -167,13 +155,13 @@ async function loadAcceptedFailures(
     'causes',
   )
   if (statOf(ofTest) !== undefined) return readAcceptedCauses(ofTest, owner, 'accepted')
-  // The accepted-causes file is named after the scenario's export. Finding that name needs a new thread, so first check whether such a
+  // The accepted-causes file is named after the scenario's export. Finding that name is slow, so first check whether such a
   // file can exist.
   const module = source.guess?.file
   const mayExist =
     module &&
     statOf(module) &&
     (accepts || readdirSync(dirname(module)).some((one) => one.endsWith('.accepted-causes.txt')))
-  const reference = mayExist && (await source.exported())?.reference
+  const reference = mayExist && (await source.findExport())
   return readAcceptedCauses(reference ? acceptedFileOf(reference, 'causes') : ofTest, owner, 'accepted')
 }

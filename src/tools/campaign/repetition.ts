@@ -1,8 +1,5 @@
-import { reloading, Repetition } from '../../runs/search/internal.js'
+import { Repetition } from '../../runs/search/internal.js'
 import type { CampaignContext } from './job.js'
-import { compareReloaded } from './reloading.js'
-
-reloading.compare ??= compareReloaded
 
 /** Creates the determinism check, which repeats passing runs. @param from - the first seed across all shards */
 export function createDeterminismCheck(
@@ -17,6 +14,5 @@ export function createDeterminismCheck(
     isListed,
     runFirst,
     outer: source.outer,
-    origin: source.origin,
   })
 }

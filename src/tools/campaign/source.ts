@@ -1,5 +1,4 @@
 import type { Outliving, runAlone } from 'seedbed/search'
-import type { ScenarioOrigin } from '../../runs/search/probes/index.js'
 import type { OuterStateSnapshot } from '../../runs/search/reflection/outer-state.js'
 import type { Subject } from '../load/subject.js'
 import type { IsolatedRun, IsolatedRunTask } from './runs.js'
@@ -33,8 +32,6 @@ export interface ScenarioSource {
   runFirst(tasks: readonly IsolatedRunTask[]): Promise<readonly (IsolatedRun | undefined)[]>
   /** Returns the module and closure variables that earlier runs have mutated, which may keep `runFirst` from isolating a run. */
   outliving(): readonly Outliving[]
-  /** The files from which the test for shared state loads copies. */
-  readonly origin: ScenarioOrigin
   /** Terminates all threads that this object has started. */
   close(): Promise<void>
 }
@@ -73,10 +70,6 @@ export class ModuleSource implements ScenarioSource {
 
   outliving(): readonly Outliving[] {
     return []
-  }
-
-  get origin(): ScenarioOrigin {
-    return { module: this.subject.reference.file }
   }
 
   async close(): Promise<void> {

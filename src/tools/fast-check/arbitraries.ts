@@ -11,6 +11,7 @@ import { checkScenario } from '../../runs/scenario/scenario.js'
 import { drawPlan } from '../../runs/run/index.js'
 import { clientIds, configure, type Parameters, type Scenario } from '../../runs/scenario/index.js'
 import { pct, pos, swarm } from '../../runs/search/index.js'
+import { recordServerState } from '../../runs/search/reflection/server-state.js'
 import { OuterStateSnapshot } from '../../runs/search/reflection/outer-state.js'
 import type { AnyVersionArbitrary, SharedArbitrary } from './either-version.js'
 import type { Trial } from './holds.js'
@@ -138,5 +139,6 @@ function createTrialArbitrary(
     )
   // Snapshot the scenario's module and closure variables before the first run can mutate them.
   OuterStateSnapshot.take(scenario, parameters)
+  recordServerState(scenario, parameters)
   return new TrialArbitrary(scenario, parameters, parts, source, workload)
 }

@@ -20,7 +20,7 @@ export type TrialVerdict = Pick<RunSummary, 'verdict' | 'violations' | 'undecide
 
 /** After the first trial, one in this many is repeated to check determinism. */
 const DETERMINISM_CHECK_INTERVAL = 53
-/** The number of repeated trials that are also tested for shared state, which starts a thread. */
+/** The number of repeated trials that are also tested for shared state. */
 const MAX_SHARING_TESTS = 3
 
 class RepetitionWithoutSharing extends Repetition {

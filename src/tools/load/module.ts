@@ -13,29 +13,18 @@ import { asLoading, refuseEndings } from './supervised.js'
 import { countingSteps } from './counting.js'
 import { notingWhatStarts } from './left-open.js'
 
-/** Replaces the text of a module, and some packages that it imports. */
-interface Edited {
-  readonly source: string
-  readonly modules: Readonly<Record<string, unknown>>
-}
-
 /**
  * Loads a TypeScript or JavaScript module of the user from any folder. Its imports of `seedbed` and `seedbed/…` always refer to
  * this installation of the package.
  *
  * @throws InputError when the file does not exist or cannot be loaded
  */
-export async function loadModule(
-  file: string,
-  field: string,
-  edited?: Edited,
-): Promise<Record<string, unknown>> {
+export async function loadModule(file: string, field: string): Promise<Record<string, unknown>> {
   assertFile(file, field)
   // The output of the user's code must not mix with the results on stdout.
   console.log = console.info = console.debug = console.error
   refuseEndings()
-  const load = (): Promise<Record<string, unknown>> =>
-    notingWhatStarts(() => importModule(resolve(file), edited))
+  const load = (): Promise<Record<string, unknown>> => notingWhatStarts(() => importModule(resolve(file)))
   try {
     return await asLoading(file, load)
   } catch (error) {
@@ -44,7 +33,7 @@ export async function loadModule(
 }
 
 /** Loads a module. Errors that it throws are passed on. */
-async function importModule(file: string, edited?: Edited): Promise<Record<string, unknown>> {
+async function importModule(file: string): Promise<Record<string, unknown>> {
   // Scenarios of the package do not need the compiler.
   const { createJiti } = await import('../system/jiti.js')
   const { compile } = await import('./compile.js')
@@ -56,15 +45,11 @@ async function importModule(file: string, edited?: Edited): Promise<Record<strin
     fsCache: false,
     transform: compile,
     interopDefault: false,
-    virtualModules: Object.defineProperties(entries, Object.getOwnPropertyDescriptors(edited?.modules ?? {})),
+    virtualModules: entries,
   }
   const create = (more: JitiOptions = {}): Jiti =>
     createJiti(pathToFileURL(file).href, { ...options, ...more })
   const jiti = withPaths(create) ?? create()
-  if (edited !== undefined) {
-    const asModule = { filename: file, async: true, forceTranspile: true }
-    return countingSteps(() => jiti.evalModule(edited.source, asModule) as Promise<Record<string, unknown>>)
-  }
   const found = await countingSteps(() => jiti.import<Record<string, unknown>>(file))
   // ES modules that were compiled to CommonJS have their exports one level deeper.
   const inner = found.default as Record<string, unknown> | null | undefined

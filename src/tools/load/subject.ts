@@ -1,7 +1,6 @@
 import type { Mutant, Parameters, Plan, Scenario } from 'seedbed'
 import { type Strategy, strategyNamed } from 'seedbed/search'
 import type { Reference } from '../files/reference.js'
-import { inlineScenario } from './inline-scenario.js'
 import { loadMutant } from './mutant.js'
 import { loadScenario } from './scenario.js'
 
@@ -42,10 +41,6 @@ export function getStrategy({ strategy: name, plans }: Subject): Strategy | stri
 }
 
 async function load({ reference, mutant }: Subject): Promise<Code> {
-  if (reference.test !== undefined) {
-    const found = await inlineScenario(reference.file!, reference.test)
-    return { scenario: found.scenario, mutant: found.mutant }
-  }
   const scenario = await loadScenario(reference, 'scenario')
   return mutant === undefined
     ? { scenario }

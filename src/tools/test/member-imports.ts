@@ -20,7 +20,20 @@ import {
   readExportedState,
   SPY_MARKER,
 } from '../../runs/search/reflection/exported-state.js'
-import { createMockFinder, findRunnerModules, type MockFinder } from './runner-modules.js'
+import {
+  createMockGuard,
+  describeImport,
+  formatReplace,
+  getPackageName,
+  toMockGap,
+} from '../campaign/runner/mocked-imports.js'
+import {
+  createMockFinder,
+  findRunnerModules,
+  isExternalToVitest,
+  type MockFinder,
+} from '../campaign/runner/runner-modules.js'
+import { type ImportGuard, withImportGuard } from '../system/import-guard.js'
 import { type FailedTestOutcome, withError } from './report-failure.js'
 import { formatGap, type Gap, mergeGaps } from '../../engine/input/gap.js'
 
@@ -28,7 +41,7 @@ import { formatGap, type Gap, mergeGaps } from '../../engine/input/gap.js'
 const MAX_DEEP_EXPORTS = 60
 
 /**
- * Runs a test, then checks the modules that its simulated nodes imported. A violation keeps its report, and gets the result as a note.
+ * Runs a test in which no simulated node can load a mocked module, then checks the modules that members have imported. A violation keeps its report, and gets the result as a note.
  *
  * @throws InputError if a mock, an alias or a setting of the test does not reach the nodes
  */
@@ -37,9 +50,18 @@ export async function runWithImportCheck(
   test: CurrentTest & { readonly file: string },
   work: () => Promise<FailedTestOutcome | undefined>,
 ): Promise<FailedTestOutcome | undefined> {
+  const findMistake = await createMockGuard(test, parts.untested)
+  let rejected: Error | undefined
+  const guard: ImportGuard = (imported, importer) => {
+    const error = findMistake(imported, importer)
+    if (importer !== 'probe') rejected ??= error
+    return error
+  }
   const endLog = getClusterMetadata(parts.servers.process)?.logImports()
   let imports: MemberImport[] = []
-  const outcome = await work().finally(() => (imports = endLog?.() ?? []))
+  const outcome = await withImportGuard(guard, work).finally(() => (imports = endLog?.() ?? []))
+  // The code may have caught that error.
+  if (rejected !== undefined) throw rejected
   try {
     if (imports.length > 0) await checkImports(imports, parts, test)
     return outcome
@@ -54,7 +76,7 @@ async function checkImports(
   parts: ScenarioOptions,
   test: CurrentTest & { readonly file: string },
 ): Promise<void> {
-  const findMock = createMockFinder(test)
+  const findMock = await createMockFinder(test)
   const gaps: Gap[] = []
   for (const imported of imports) {
     const gap = await checkImport(imported, test, findMock)
@@ -68,13 +90,7 @@ async function checkImports(
   if (found.length > 0) throw new InputError('loadModule', found.map((gap) => formatGap(gap)).join('\n'))
 }
 
-const describeImport = ({ id, from }: MemberImport): string =>
-  `"${id}", which ${getPackageName(from) ?? relative('', from)} imports,`
-
-const formatReplace = ({ id }: MemberImport, other: string): string =>
-  `cluster(start, { replace: { '${id}': '${other}' } })`
-
-/** Returns the gap of an indirect mock. @throws InputError if an import of the project has an explicit mock or an alias */
+/** Returns the gap of a mock that only the runner's resolver reveals. @throws InputError if an import of the project has an alias */
 async function checkImport(
   imported: MemberImport,
   test: CurrentTest & { readonly file: string },
@@ -86,12 +102,10 @@ async function checkImport(
   const found = hasAliases ? await resolveWithTestRunner(imported).catch(() => undefined) : undefined
   const resolved =
     isBuiltin(imported.id) && getPackageName(found ?? '') === imported.id.split('/')[0] ? undefined : found
-  // If the runner cannot resolve the import, it has no mock for it.
-  const mock = await findMock(imported, resolved).catch(() => undefined)
-  const message = `${describeImport(imported)} has a mock that members do not get. Move the mock to a file, and name it: ${formatReplace(imported, './mock.js')}`
-  if (mock === 'explicit' && isOfProject) throw new InputError('loadModule', message)
-  rejectAlias(imported, resolved, test.file)
-  return mock && { code: 'mock-not-applied', subject: imported.id, message }
+  const isMocked = findMock(imported) || (resolved !== undefined && findMock({ ...imported, file: resolved }))
+  if (!isMocked) return void rejectAlias(imported, resolved, test.file)
+  const isIgnored = !isOfProject && test.runner === 'vitest' && (await isExternalToVitest(imported.from))
+  return isIgnored ? undefined : toMockGap(imported)
 }
 
 function rejectAlias(imported: MemberImport, resolved: string | undefined, testFile: string): void {
@@ -107,9 +121,6 @@ function rejectAlias(imported: MemberImport, resolved: string | undefined, testF
     `${describeImport(imported)} is ${relative('', file)} in members, but has an alias in the test runner. Add the alias to "paths" in tsconfig.json, or name it: ${formatReplace(imported, path)}`,
   )
 }
-
-const getPackageName = (file: string): string | undefined =>
-  /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file.replaceAll('\\', '/'))?.[1]
 
 /** Returns gaps if the test has changed its own copy of a module, or uses state or a class of that copy. @throws InputError for a spy */
 async function compareModuleCopies(

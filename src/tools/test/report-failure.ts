@@ -170,7 +170,7 @@ const chooseStory = ({ shrunk, story }: SavedFailure, result: RunResult | undefi
 /** Returns the scenario reference for a failure file that replays without its test: for a built-in scenario, or under an unknown test runner. */
 async function findReplayModule({ files, job: { source } }: TestContext): Promise<Reference | undefined> {
   const isNeeded = files.writes && (files.runner() === undefined || source.guess?.name !== undefined)
-  return isNeeded ? (await source.subject())?.reference : undefined
+  return isNeeded ? source.findExport() : undefined
 }
 
 /** Writes the HTML report, and returns its path. */

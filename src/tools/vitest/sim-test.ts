@@ -11,7 +11,7 @@ import { getCurrentTest, getTestNamePath, type VitestTask } from '../campaign/cu
 import { describeRunner, needsNoOptions } from '../campaign/runner/describe-runner.js'
 import { TEST_OPTION_RULES } from '../test/options.js'
 import { examineOrphans } from '../test/orphans.js'
-import { readSimTest } from '../load/sim-test-call.js'
+import { readSimTest } from './sim-test-call.js'
 import type { ParameterOverrides } from '../../runs/scenario/types.js'
 import { printWarning } from '../../engine/input/warn.js'
 import { type Gap } from '../../engine/input/gap.js'

@@ -5,7 +5,6 @@ import { root } from '../../../scripts/entries.mjs'
 import { linkFolder } from '../../host.js'
 import { V8_FLAGS } from '../../v8-flags.js'
 import { warm } from '../command.js'
-import { NO_RELOADING } from '../no-reloading.js'
 import { UserProject } from '../user-project.js'
 import { type Spelling, SYSTEMS } from './equivalent/systems.js'
 
@@ -77,12 +76,6 @@ const cells = Object.entries(SYSTEMS)
   )
   .map((cell, i) => ({ ...cell, file: `${cell.system}-${i}.${cell.way === 'command' ? 'js' : 'test.js'}` }))
 
-/** Only the election depends on the test for shared state. */
-const GROUPS = [
-  { systems: ['election'], variables: {} },
-  { systems: Object.keys(SYSTEMS).filter((name) => name !== 'election'), variables: NO_RELOADING },
-]
-
 let project: UserProject
 const results = new Map<string, { passes: boolean; text: string }>()
 
@@ -97,22 +90,17 @@ beforeAll(async () => {
   }
   const test = { isolate: false, maxWorkers: 1, testTimeout: 300_000, execArgv: V8_FLAGS }
   project.write('vitest.config.js', `export default ${JSON.stringify({ test })}`)
-  for (const { systems, variables } of GROUPS) {
-    await project.shell(
-      `node_modules/.bin/vitest run ${systems.join(' ')} --reporter json --outputFile results.json`,
-      variables,
-    )
-    for (const { name, status, message, assertionResults } of JSON.parse(project.read('results.json'))
-      .testResults)
-      results.set(name.split('/').at(-1), {
-        passes: status === 'passed',
-        text: message + assertionResults[0]?.failureMessages,
-      })
-    for (const { file } of cells.filter(({ way, system }) => way === 'command' && systems.includes(system))) {
-      const args = ['run', file, '--seeds', '3', '--no-shrink', '--workers', '1']
-      const { code, stdout, stderr } = await warm(args, project.folder, variables)
-      results.set(file, { passes: code === 0, text: stdout + stderr })
-    }
+  await project.shell(`node_modules/.bin/vitest run --reporter json --outputFile results.json`)
+  for (const { name, status, message, assertionResults } of JSON.parse(project.read('results.json'))
+    .testResults)
+    results.set(name.split('/').at(-1), {
+      passes: status === 'passed',
+      text: message + assertionResults[0]?.failureMessages,
+    })
+  for (const { file } of cells.filter(({ way }) => way === 'command')) {
+    const args = ['run', file, '--seeds', '3', '--no-shrink', '--workers', '1']
+    const { code, stdout, stderr } = await warm(args, project.folder)
+    results.set(file, { passes: code === 0, text: stdout + stderr })
   }
 }, 1_200_000)
 afterAll(() => rmSync(project.folder, { recursive: true, force: true }))

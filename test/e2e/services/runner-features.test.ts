@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { root } from '../../../scripts/entries.mjs'
 import { linkFolder } from '../../host.js'
-import { NO_RELOADING } from '../no-reloading.js'
 import { UserProject } from '../user-project.js'
 
 function createProject(files: Record<string, string>): UserProject {
@@ -41,7 +40,7 @@ describe('watch mode', { timeout: 200_000 }, () => {
       'server.cjs': "exports.limit = require('./limit.json')",
       'limit.json': '1',
     })
-    const env = { PATH: process.env.PATH, NO_COLOR: '1', ...NO_RELOADING }
+    const env = { PATH: process.env.PATH, NO_COLOR: '1' }
     const child = spawn(process.execPath, args, { cwd: project.folder, env })
     let text = ''
     for (const stream of [child.stdout, child.stderr])
@@ -93,10 +92,7 @@ const process = (env) => ({ isRare: env.random('a').next() < 0.1 })
 const checks = [ensure('drawn', ({ n1 }) => (n1.isRare ? 7 : 'a usual number'))]
 export default scenario({ name: 'late', servers: { count: 1, process }, duration: 10, checks })`,
   })
-  const { code, text } = await project.shell(
-    'node_modules/.bin/seedbed run late.js --seeds 100 --workers 1',
-    NO_RELOADING,
-  )
+  const { code, text } = await project.shell('node_modules/.bin/seedbed run late.js --seeds 100 --workers 1')
   expect(text).toMatch(/seedbed replay .*late-seed-0/)
   expect(text).toContain('returned 7')
   expect(code).toBe(2)

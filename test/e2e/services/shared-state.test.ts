@@ -21,13 +21,18 @@ const MODULES = {
   'drawn.js':
     'const timeout = 150 + Math.floor(Math.random() * 150), unused = Math.random()\nexport const read = () => timeout',
   'audit.js': "import fs from 'node:fs'\nexport const audit = () => fs.writeFileSync('connected', '')",
-  'unused.js': 'const id = Math.random()\nexport const read = (node) => (node === "n9" ? id : 1)',
+  'audited.js':
+    "import { audit } from './audit.js'\nconst id = Math.random()\nexport const read = () => (audit(), id)",
+  'logged.js': 'const id = Math.random()\nexport const read = () => (console.log(id), 200)',
+  'config.js': 'export const SEED = Math.random()',
+  'configured.js': "import { SEED } from './config.js'\nexport const read = () => 100 + SEED",
   'database.js': "import fs from 'node:fs'\nfs.writeFileSync('connected', '')\nexport const query = () => 2",
+  'shop.js': "import { query } from './database.js'\nexport const sell = () => query()",
 }
 
 const toTest = (head: string, start: string, more = ''): string => `
 import { test, vi } from 'vitest'
-import { external, scenario } from 'seedbed'
+import { ensure, external, scenario } from 'seedbed'
 import { cluster } from 'seedbed/node'
 import { assertPasses } from 'seedbed/test'
 ${head}
@@ -38,6 +43,14 @@ test('a', () => {
   }
   return assertPasses(scenario({ name: 'a', build }), { seeds: 2, store: false })
 })`
+
+/** Returns a test whose check fails for the value that `read` of a module returns. */
+const toFailingTest = (module: string, head = '', more = ''): string =>
+  toTest(
+    `import { read } from './${module}'\n${head}`,
+    "({ note }) => (note('value', read()), { value: read() })",
+    `checks: [ensure('small', ({ n1 }) => n1.view.value < 0)], ${more}`,
+  ).replace('checks: [], ', '')
 
 const toScriptedTests = (holder: string): string => `
 import { expect } from 'vitest'
@@ -81,24 +94,26 @@ const CASES: Record<string, [test: string, passes: boolean, output: RegExp]> = {
     true,
     /no violation(?![^]*not examined)/,
   ],
-  'a value that is drawn at the import': [
-    toTest("import { read } from './drawn.js'", "({ note }) => note('timeout', read())"),
+  'a failure that depends on a value from the import': [
+    toFailingTest('drawn.js'),
     false,
-    /timeout comes from the clock or a random source[^]*value-drawn-at-import:timeout/,
+    /is undecided[^]*timeout comes from the clock or a random source[^]*value-drawn-at-import:timeout/,
+  ],
+  'such a value that another module exports': [
+    toFailingTest('configured.js'),
+    false,
+    /is undecided[^]*value-drawn-at-import:SEED/,
   ],
   'such a value that is allowed': [
-    toTest(
-      "import { read } from './drawn.js'",
-      "({ note }) => note('timeout', read())",
-      "untested: ['value-drawn-at-import:timeout']",
-    ),
-    true,
-    /1 untested/,
+    toFailingTest('drawn.js', '', "untested: ['value-drawn-at-import:timeout']"),
+    false,
+    /a violates small/,
   ],
-  'such a value that no member uses': [
-    toTest("import { read } from './unused.js'", "({ id, note }) => note('value', read(id))"),
-    true,
-    /no violation(?![^]*not examined)/,
+  'such a value that is only logged': [toFailingTest('logged.js'), false, /a violates small/],
+  'such a value beside a mocked import': [
+    toFailingTest('audited.js', "vi.mock('./audit.js', () => ({ audit() {} }))"),
+    false,
+    /a violates small(?![^]*has a mock)/,
   ],
   'a mocked function with side effects that a process calls': [
     toTest("import { audit } from './audit.js'\nvi.mock('./audit.js', () => ({ audit() {} }))", '').replace(
@@ -106,7 +121,7 @@ const CASES: Record<string, [test: string, passes: boolean, output: RegExp]> = {
       '{ count: 2, process: () => ({ start: audit }) }',
     ),
     true,
-    /not examined: shared modules, because the scenario gives other runs without the test runner/,
+    /no violation(?![^]*not examined)/,
   ],
   'a mocked module with side effects': [
     toTest(
@@ -114,7 +129,28 @@ const CASES: Record<string, [test: string, passes: boolean, output: RegExp]> = {
       "({ note }) => note('row', query())",
     ),
     true,
-    /not examined: shared modules, because .* it calls writeFileSync/,
+    /no violation(?![^]*not examined)/,
+  ],
+  'a variable beside a mocked module': [
+    toTest(
+      "import { query } from './database.js'\nimport { claim } from './lock.js'\nvi.mock('./database.js', () => ({ query: () => 1 }))",
+      "({ id, note }) => note('holder', query() + claim(id))",
+    ),
+    false,
+    /violates shared-state: holder of lock.js/,
+  ],
+  'a mock of doMock that members do not get': [
+    toTest(
+      "vi.doMock('./database.js', () => ({ query: () => 1 }))",
+      "({ loadModule }) => loadModule('./shop.js')",
+    ),
+    false,
+    /"\.\/database.js", which .*shop.js imports, has a mock that members do not get/,
+  ],
+  'a mock that programs do not get': [
+    toTest("vi.mock('./database.js', () => ({ query: () => 1 }))", "'./shop.js'"),
+    false,
+    /"\.\/database.js", which .*shop.js imports, has a mock that programs do not get/,
   ],
 }
 
@@ -161,11 +197,7 @@ it.each(cases.map((one) => [one.name, one] as const))(
   },
 )
 
-it('the test for shared state ignores a preloaded compiler, such as tsx', async () => {
-  project.write(
-    'compiler.cjs',
-    "if (!require('worker_threads').isMainThread) require.extensions['.js'] = null",
-  )
+it('the test for shared state works in a plain script', async () => {
   project.write(
     'script.js',
     `import { scenario } from 'seedbed'
@@ -175,7 +207,5 @@ it('the test for shared state ignores a preloaded compiler, such as tsx', async 
     const { reasons } = await judgeCampaign(scenario({ name: 'a', servers, duration: 100, checks: [] }), { seeds: 2 })
     console.log(reasons[0].message)`,
   )
-  expect((await project.shell('node --require ./compiler.cjs script.js')).text).toContain(
-    'violates shared-state',
-  )
+  expect((await project.shell('node script.js')).text).toContain('violates shared-state')
 })

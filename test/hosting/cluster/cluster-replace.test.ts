@@ -2,7 +2,6 @@ import { runInThisContext } from 'node:vm'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { judgeCampaign } from 'seedbed/campaign'
 import { cluster, programs } from 'seedbed/node'
-import { reloadModules } from '../../reloading.js'
 import { formatLoadingHint } from '../../../src/hosting/node/member-modules/load-times.js'
 import { readModuleRequest } from '../../../src/hosting/node/member-modules/module-request.js'
 import { estimateWork } from '../../../src/runs/run/work.js'
@@ -82,7 +81,6 @@ describe('the cluster option "replace"', () => {
   })
 
   it('fails a campaign if a shared module carries data between members', { tags: ['long'] }, async () => {
-    reloadModules()
     const servers = cluster(
       async ({ loadModule, note }) => note('id', (await loadModule('counter')).next()),
       {

@@ -1,13 +1,10 @@
 // @module-tag long
 import { EventEmitter } from 'node:events'
-import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { at, ensure, nemesis, scenario, type ScenarioOptions, story } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { cluster, type ClusterMember } from 'seedbed/node'
 import { unwrapFunction } from '../../../src/engine/kernel/guard/wrappers.js'
-import { reloadModules } from '../../reloading.js'
-
-beforeEach(reloadModules)
 
 type Start = (member: ClusterMember) => unknown
 
@@ -119,10 +116,10 @@ describe('a module-level variable shared by cluster members', () => {
     expect(await judged(of(start))).toMatchObject(shares('^lastId'))
   })
 
-  it('is reported if it is a WeakMap, whose contents no inspector shows', async () => {
+  it('is reported if it is a WeakMap', async () => {
     const seen = new WeakMap<object, number>()
     const start: Start = ({ note }) => note('n', seen.set(seen, (seen.get(seen) ?? 0) + 1).get(seen))
-    expect(await judged(of(start))).toMatchObject(shares('^a variable outside the servers'))
+    expect(await judged(of(start))).toMatchObject(shares('^seen'))
   })
 
   it('is reported even if it is created anew for each run', async () => {

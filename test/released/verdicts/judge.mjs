@@ -6,8 +6,6 @@ import { assertPasses } from 'seedbed/test'
 import { isAtLeast, UnsupportedError } from './release.mjs'
 
 async function judge({ topic, program, variant }) {
-  // The thread that reloads a scenario cannot create these programs. That can add a gap to a pass, but never changes a failure.
-  process.env.SEEDBED_RELOAD = variant === 'buggy' ? '0' : ''
   try {
     const programs = await import(`./topics/${topic}.mjs`)
     const { seeds = 40, script, accepted, ...parts } = programs[program]({ buggy: variant === 'buggy' })

@@ -7,7 +7,6 @@ import { judgeCampaign } from 'seedbed/campaign'
 import { holds, planFor, workloadFor } from 'seedbed/fast-check'
 import { raft, raftClient, raftInvariants } from 'seedbed/protocols/raft'
 import { campaign, summarize } from 'seedbed/search'
-import { reloading } from '../../../src/runs/search/internal.js'
 import { limitFurtherSeeds } from '../../further-seeds.js'
 
 beforeEach(limitFurtherSeeds)
@@ -192,25 +191,29 @@ describe('a fast-check property', () => {
     await expect(assertOf(planFor(one))).rejects.toThrow(GAP)
   })
 
-  it('tests a few trials for shared state, and reports what that test could not do', async () => {
-    const { compare } = reloading
+  it('tests trials for shared state, and reports what that test has left out', async () => {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
-    const trials = fc.nat().chain(() => planFor(needing(2)))
+    const of = (start) => {
+      const servers = { count: 2, process: (env) => ({ start: () => start(env) }) }
+      return planFor(scenario({ name: 'sharing', servers, duration: 100, checks: [] }))
+    }
+    const table = new Map(Array.from({ length: 20_000 }, (_, i) => [i, i]))
     try {
-      reloading.compare = vi.fn(async () => ({ copies: 'unloadable', reason: 'of this test' }))
-      await assertOf(trials, 300)
-      expect(reloading.compare).toHaveBeenCalledTimes(3)
-      expect(warn.mock.calls.join()).toContain('not examined: shared modules, because of this test')
-      reloading.compare = () => Promise.reject(new Error('no thread'))
-      const { errorInstance } = await fc.check(fc.asyncProperty(trials, holds), {
-        numRuns: 2,
-        endOnFailure: true,
-        seed: 1,
-      })
-      expect(errorInstance.message).toContain('shared-state-untested:sized')
+      await assertOf(
+        of((env) => void table.set(env.id, 0)),
+        5,
+      )
+      expect(warn.mock.calls.join()).toContain('not examined: shared state in table of idle-parts.test.js')
     } finally {
-      reloading.compare = compare
       warn.mockRestore()
     }
+    let holder
+    const trials = of((env) => env.note('holder', (holder ??= env.id)))
+    const { errorInstance } = await fc.check(fc.asyncProperty(trials, holds), {
+      numRuns: 2,
+      endOnFailure: true,
+      seed: 1,
+    })
+    expect(errorInstance.message).toContain('holder of idle-parts.test.js carries data between servers')
   })
 })

@@ -13,6 +13,13 @@ interface NodeSession {
 export interface RemoteValue {
   readonly objectId?: string
   readonly value?: unknown
+  /** The text of a value that JSON lacks, such as a bigint. */
+  readonly unserializableValue?: string
+}
+
+interface PausedFrame {
+  readonly callFrameId: string
+  readonly scopeChain: readonly unknown[]
 }
 
 /** A `#private` field, or an internal slot of V8 such as `[[Scopes]]`. `value` is absent for a getter. */
@@ -44,6 +51,7 @@ export class InspectorSession {
   private readonly exchange: { value?: unknown } = {}
   private readonly exchangeId: string | undefined
   private hasBreakpoints = false
+  private onPause: ((frame: PausedFrame) => void) | undefined
 
   /** @throws Error if the runtime has no inspector, or has disabled it */
   constructor() {
@@ -133,21 +141,50 @@ export class InspectorSession {
     this.post('Debugger.enable')
   }
 
-  /** Runs `statements` whenever `target` is called, until the session closes. It uses a conditional breakpoint whose condition ends in `false`. */
-  evaluateOnCall(target: object, statements: string): void {
+  /**
+   * Runs `statements` whenever `target` is called, until the session closes. It uses a conditional breakpoint whose condition ends in `false`.
+   *
+   * @returns a function that removes the breakpoint
+   */
+  evaluateOnCall(target: object, statements: string): () => void {
     // Two errors are expected and harmless: the function already has a breakpoint, or another debugger has already resumed execution.
-    const postIgnoringErrors = (method: string, parameters = {}): void =>
-      this.session.post(method, parameters, () => {})
+    const postIgnoringErrors = (method: string, parameters = {}): object | undefined => {
+      let response: object | undefined
+      this.session.post(method, parameters, (_, result) => (response = result as object | undefined))
+      return response
+    }
     if (!this.hasBreakpoints) {
       // Resume at once if a `debugger` statement in user code pauses the thread.
-      this.on('Debugger.paused', () => postIgnoringErrors('Debugger.resume'))
+      this.on('Debugger.paused', ({ callFrames }: { callFrames: PausedFrame[] }) => {
+        this.onPause?.(callFrames[0])
+        postIgnoringErrors('Debugger.resume')
+      })
       this.enableDebugger()
       this.hasBreakpoints = true
     }
-    postIgnoringErrors('Debugger.setBreakpointOnFunctionCall', {
+    const breakpoint = postIgnoringErrors('Debugger.setBreakpointOnFunctionCall', {
       objectId: this.getId(target),
       condition: `${statements}; false`,
     })
+    return () => void postIgnoringErrors('Debugger.removeBreakpoint', breakpoint)
+  }
+
+  /** Assigns the innermost variable of that name where `pause` runs a `debugger` statement. It needs an earlier call of `evaluateOnCall`. */
+  assignInPause(pause: () => void, variableName: string, value: unknown): void {
+    this.exchange.value = value
+    const { objectId, value: primitive, unserializableValue } = this.callOnExchange('return this.value')
+    const newValue = { objectId, value: primitive, unserializableValue }
+    this.onPause = ({ callFrameId, scopeChain }) => {
+      let isAssigned = false
+      for (let scopeNumber = 0; scopeNumber < scopeChain.length && !isAssigned; scopeNumber++)
+        this.session.post(
+          'Debugger.setVariableValue',
+          { callFrameId, scopeNumber, variableName, newValue },
+          (error) => (isAssigned = !error),
+        )
+    }
+    pause()
+    this.onPause = undefined
   }
 
   private callOnExchange(body: string, handles: readonly RemoteValue[] = []): RemoteValue {

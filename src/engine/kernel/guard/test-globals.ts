@@ -13,10 +13,14 @@ export const isNameable = (key: string | symbol): boolean =>
 export const isAssignedGlobal = (key: string | symbol): boolean =>
   Object.prototype.propertyIsEnumerable.call(mainRealm, key) && isNameable(key) && !OF_TOOLS.test(String(key))
 
-/** Returns the assigned globals that hold an object. It calls no getter. */
-export function listGlobalObjects(): (readonly [key: string | symbol, value: object])[] {
-  return Reflect.ownKeys(mainRealm).flatMap((key) => {
-    const value: unknown = isAssignedGlobal(key) && Object.getOwnPropertyDescriptor(mainRealm, key)!.value
-    return typeof value === 'object' && value !== null && value !== mainRealm ? [[key, value] as const] : []
-  })
+/** Returns the values of the test's global variables, without functions. It calls no getter. */
+export function readAssignedGlobals(): Map<string, unknown> {
+  return new Map(
+    Object.keys(globalThis).flatMap((key) => {
+      const value: unknown = Object.getOwnPropertyDescriptor(globalThis, key)?.value
+      return value === undefined || typeof value === 'function' || OF_TOOLS.test(key)
+        ? []
+        : [[key, value] as const]
+    }),
+  )
 }

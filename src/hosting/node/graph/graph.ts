@@ -10,6 +10,7 @@ import { wasmModuleOf } from './wasm-module.js'
 import { onHost, urlOfPath } from '../../../tools/system/paths.js'
 import type { By } from './search.js'
 import { type GivenModule, toGivenModule } from './given-module.js'
+import { guardImport } from './guarded-imports.js'
 import type { Replacements } from './replacements.js'
 
 /** An ES module may export the result of `require` under this name. */
@@ -156,6 +157,7 @@ export class Graph {
     if (replacement !== undefined)
       return typeof replacement === 'string' ? replacement : this.define(replacement)
     this.hooks?.didResolve(from, id, search())
+    guardImport(from, id, search(), this.hooks !== undefined)
     return search()
   }
 

@@ -1,11 +1,11 @@
 /** Records what members import, so that a test can compare it with the mocks and aliases of its runner. */
 import type { MemberImport, ResolvedImport } from '../../../engine/kernel/member-state.js'
-import { onHost, onMachine } from '../../../tools/system/paths.js'
+import { onMachine } from '../../../tools/system/paths.js'
 import { reportUse } from '../../../tools/system/used-files.js'
 import { forgetChangedFiles } from '../graph/compile.js'
 import type { Graph } from '../graph/graph.js'
-import { isOfNode, resolve } from '../graph/resolve.js'
-import { pathToFileURL } from 'node:url'
+import { isOfNode } from '../graph/resolve.js'
+import { isProbe, listEntryPoints, toResolvedImport } from '../graph/guarded-imports.js'
 
 interface LogEntry {
   readonly imported: ResolvedImport
@@ -35,19 +35,18 @@ export function logImports(onNew?: ImportLog['onNew']): () => MemberImport[] {
       .map(({ imported, file, graph }) => ({
         ...imported,
         lastExports: () => graph?.modules[file]?.exports,
-        isMockedInNode: (by) =>
-          isMockedInNode(by ? resolve(onMachine(imported.from), imported.id, by) : file),
+        listEntryPoints: () => listEntryPoints(onMachine(imported.from), imported.id, file),
       }))
   }
 }
 
 export function recordImport(from: string, id: string, file: string, graph?: Graph): void {
-  for (const { entries, onNew } of logs) {
+  for (const { entries, onNew } of isProbe() ? [] : logs) {
     const byId = entries.get(from) ?? new Map<string, LogEntry>()
     const known = byId.get(id)
     if (known?.file === file) known.graph = graph ?? known.graph
     else {
-      const imported = { from: onHost(from), id, file: isOfNode(file) ? file : onHost(file) }
+      const imported = toResolvedImport(from, id, file)
       entries.set(from, byId.set(id, { imported, file, graph }))
       onNew?.(imported)
     }
@@ -57,10 +56,4 @@ export function recordImport(from: string, id: string, file: string, graph?: Gra
 export function addWorkerImport({ from, id, file }: ResolvedImport): void {
   if (!isOfNode(file)) reportUse({ path: onMachine(file) })
   recordImport(onMachine(from), id, isOfNode(file) ? file : onMachine(file))
-}
-
-function isMockedInNode(file: string): boolean {
-  return import.meta
-    .resolve(isOfNode(file) ? file : pathToFileURL(onHost(file)).href)
-    .includes('node-test-mock')
 }

@@ -9,9 +9,8 @@ export { Repetition } from './repeat.js'
 export { verifyRun, type Verification, type VerifyOptions } from './verify-run.js'
 
 // Do nodes share a variable?
-export type { Copier } from './separate-runs.js'
-export { type ReloadedResult, type Reloader, reloading, type ScenarioOrigin } from './shared-state-test.js'
-export { findSharing, SHARED_STATE_CHECK, type SharingTrial } from './sharing.js'
+export { findDrawnValue } from './drawn-values.js'
+export { SHARED_STATE_CHECK } from './sharing.js'
 
 // Can each check fail, and does it read fields that exist?
 export { examineChecks } from './examine/examine-checks.js'

@@ -6,12 +6,12 @@ import { type RunSummary, summarize } from '../../run/run-result.js'
 import type { Scenario } from '../../scenario/index.js'
 import { outlives, runFromSnapshot } from './confirm.js'
 import {
-  type ComparedRun,
+  type Candidate,
   LOAD_MODULE_REMEDY,
-  type ScenarioOrigin,
   type SharedStateFindings,
   SharedStateTest,
 } from './shared-state-test.js'
+import type { SharingTrial } from './sharing.js'
 import { getClusterMetadata } from '../../../engine/kernel/member-state.js'
 import { OuterStateSnapshot, type Outliving } from '../reflection/outer-state.js'
 import { runTwice, type VerifyOptions } from './verify-run.js'
@@ -41,12 +41,13 @@ export interface RepeatOptions extends Omit<VerifyOptions, 'seed'> {
   readonly signal?: { readonly aborted: boolean } | undefined
   /** Whether the scenario is built into seedbed. Those hold no reference to a real clock, so the search for one is skipped. */
   readonly isListed?: boolean
-  readonly origin?: ScenarioOrigin | undefined
   /** The snapshot of module and closure state from the start of the campaign. Default: the scenario's latest snapshot. */
   readonly outer?: OuterStateSnapshot | undefined
   /** Runs a seed without any state that earlier runs have left. Default: restores the state snapshot and runs it in this thread. */
   readonly runFirst?: (seed: number) => Promise<IsolatedRunResult | undefined>
 }
+
+type FailedRun = Omit<SharingTrial, 'verdict'>
 
 /** Where a run was made: in this process, or in an earlier one by this version of seedbed or by any version. */
 type RunProvenance = 'here' | 'this-version' | 'any-version'
@@ -66,7 +67,7 @@ export class Repetition {
   /** The runs of the campaign's first `MAX_WATCHED_SEEDS` seeds, with any verdict. The test for shared variables reports on one of them. */
   private readonly firstRuns: RunSummary[] = []
   private readonly subject: ScenarioInstance
-  private readonly sharingTest: SharedStateTest
+  private readonly sharingTest: SharedStateTest | undefined
   private sharedRun: Promise<RunSummary | undefined> | undefined
   /** What the test for shared state has found, once `sharing` has run. */
   sharedState: SharedStateFindings = {}
@@ -78,11 +79,8 @@ export class Repetition {
     private readonly options: RepeatOptions,
   ) {
     this.subject = instantiateScenario(scenario, options)
-    this.sharingTest = new SharedStateTest(
-      this.subject,
-      options.origin ?? {},
-      () => this.restorable?.changed() ?? [],
-    )
+    if (!options.isListed && options.mutant === undefined)
+      this.sharingTest = new SharedStateTest(this.subject)
   }
 
   /** Records a run, and may select it for a rerun. Call it for each run of the campaign. */
@@ -115,9 +113,11 @@ export class Repetition {
    * @param failure - a failure of the campaign. Only its run is compared. If it also fails without sharing, the result is undefined
    * @param undecided - the seeds that have ended undecided. One that had failed at first depends on earlier runs
    */
-  async sharing(failure?: ComparedRun, undecided: readonly number[] = []): Promise<RunSummary | undefined> {
-    if (this.options.isListed || this.options.mutant !== undefined) return undefined
-    return (this.sharedRun ??= this.withoutSideEffects(() => this.findSharing(failure, undecided)))
+  async sharing(failure?: FailedRun, undecided: readonly number[] = []): Promise<RunSummary | undefined> {
+    const { sharingTest: test } = this
+    return (
+      test && (this.sharedRun ??= this.withoutSideEffects(() => this.findSharing(test, failure, undecided)))
+    )
   }
 
   /** Adds the modules that members share to a violation of `determinism`, as a possible cause. */
@@ -129,13 +129,15 @@ export class Repetition {
   }
 
   private async findSharing(
-    failure: ComparedRun | undefined,
+    test: SharedStateTest,
+    failure: FailedRun | undefined,
     undecided: readonly number[],
   ): Promise<RunSummary | undefined> {
-    const { sharingTest: test } = this
     const firstRuns = this.firstRuns.sort((a, b) => a.seed - b.seed)
-    const trials = failure ? [failure] : await this.planSharingTrials(test, undecided)
-    const { violation, failsApart } = (this.sharedState = await test.compare(trials, (trial) =>
+    const candidates: Candidate[] = failure
+      ? [{ events: 0, toTrial: () => Promise.resolve({ ...failure, verdict: 'fail' }) }]
+      : this.listCandidates(test, undecided)
+    const { violation, failsApart } = (this.sharedState = await test.compare(candidates, (trial) =>
       this.differsNow(trial),
     ))
     if (violation === undefined || (failure && failsApart)) return undefined
@@ -144,10 +146,7 @@ export class Repetition {
     return { ...first, verdict: 'fail', violations: [found], undecided: [] }
   }
 
-  private async planSharingTrials(
-    test: SharedStateTest,
-    undecided: readonly number[],
-  ): Promise<ComparedRun[]> {
+  private listCandidates(test: SharedStateTest, undecided: readonly number[]): Candidate[] {
     const { parameters, strategy, plan } = this.options
     const planSeed = seedPlanner(this.scenario, { parameters, strategy })
     // The run of an accepted failure has another plan than its seed.
@@ -157,16 +156,17 @@ export class Repetition {
         violations.at(0)?.check === 'determinism' ||
         (verdict === 'fail' && undecided.includes(seed)),
     )
-    const trials: ComparedRun[] = []
-    for (const first of test.select(usable)) {
-      const current = this.outdated.has(first.seed) ? await this.run(first.seed) : first
-      trials.push({ ...current, plan: plan ?? (await planSeed(first.seed)) })
-    }
-    return trials
+    return test.select(usable).map((first) => ({
+      events: first.events,
+      toTrial: async () => ({
+        ...(this.outdated.has(first.seed) ? await this.run(first.seed) : first),
+        plan: plan ?? (await planSeed(first.seed)),
+      }),
+    }))
   }
 
   /** Returns whether a run that has been reported is different if it is made again. */
-  private async differsNow({ seed, plan, digest }: ComparedRun): Promise<boolean> {
+  private async differsNow({ seed, plan, digest }: SharingTrial): Promise<boolean> {
     const options = { parameters: this.options.parameters, seed, plan, outsideModel: true, quiet: true }
     const again = await run(withExemption(this.scenario, 'reported'), options)
     return again.digest !== digest || again.violations.at(0)?.check === 'determinism'
@@ -204,7 +204,7 @@ export class Repetition {
   }
 
   private optionsOf(seed: number): VerifyOptions {
-    const { signal: _, isListed: __, runFirst: ___, outer: ____, origin: _____, ...code } = this.options
+    const { signal: _, isListed: __, runFirst: ___, outer: ____, ...code } = this.options
     return { ...code, seed }
   }
 

@@ -2,65 +2,35 @@
 import type { Violation } from '../../../checks/check/index.js'
 import { formatCount } from '../../../engine/input/format-count.js'
 import type { Gap } from '../../../engine/input/gap.js'
-import { shareAcrossCopies } from '../../../engine/input/copies.js'
-import { loadBuiltinModule } from '../../../engine/kernel/guard/host.js'
 import { getClusterMetadata } from '../../../engine/kernel/member-state.js'
-import { withExemption } from '../../run/run-record.js'
-import type { RunResult, RunSummary } from '../../run/run-result.js'
+import type { RunSummary } from '../../run/run-result.js'
 import type { ScenarioInstance } from '../../run/scenario-instance.js'
 import { countEffectiveFaults } from '../../scenario/default-checks.js'
-import { OuterStateSnapshot, type Outliving } from '../reflection/outer-state.js'
-import { listSharingServers } from './separate-runs.js'
+import type { Outliving } from '../reflection/outer-state.js'
+import { MAX_FUNCTIONS, MAX_OBJECTS } from '../reflection/reachable-state.js'
 import {
-  findSharing,
-  SHARED_STATE_CHECK,
-  type Sharing,
-  type SharingResult,
-  type SharingTrial,
-} from './sharing.js'
+  getServerState,
+  listSharingServers,
+  rememberLeftovers,
+  type ServerState,
+} from '../reflection/server-state.js'
+import { CopiesExhausted, SeparateRuns } from './separate-runs.js'
+import { findSharing, SHARED_STATE_CHECK, type Sharing, type SharingTrial } from './sharing.js'
+import { StateCopies } from './state-copies.js'
 
-/** Where a scenario was created, if the caller knows more than its stack shows. */
-export interface ScenarioOrigin {
-  readonly module?: string | undefined
-  readonly testFile?: string | undefined
-  readonly title?: string | undefined
-}
-
-/** The result of the comparison with reloaded modules. */
-export type ReloadedResult =
-  | SharingResult
-  /** The modules that the scenario's file imports differ between loads, probably in these variables. */
-  | { readonly copies: 'drawn'; readonly names: readonly string[]; readonly sharing?: undefined }
-  /** The user has switched reloading off. */
-  | { readonly copies: 'unwanted'; readonly sharing?: undefined }
-  | { readonly copies: 'unloadable'; readonly reason: string; readonly sharing?: undefined }
-
-export type Reloader = (
-  subject: ScenarioInstance,
-  trials: readonly SharingTrial[],
-  origin: ScenarioOrigin,
-) => Promise<ReloadedResult>
-
-/** `seedbed/campaign` sets `compare`, because loading modules needs Node. */
-export const reloading = shareAcrossCopies<{ compare?: Reloader }>('reloading', {})
-
-async function findReloader(): Promise<Reloader | undefined> {
-  if (reloading.compare === undefined && loadBuiltinModule('node:worker_threads') !== undefined)
-    await import(/* @vite-ignore */ ['seedbed', 'campaign'].join('/')).catch(() => undefined)
-  return reloading.compare
-}
-
-/** The runs to compare. There are more if a variable seems to change, because few seeds may depend on it. */
+/** The runs to compare. There are more if runs change a variable, because few seeds may depend on it. */
 const USUAL_LIMITS = { runs: 6, events: 3_000 }
 const EXTENDED_LIMITS = { runs: 40, events: 60_000 }
 const MIN_RUNS = 2
 
-const countRestarts = ({ faults }: Pick<RunSummary, 'faults'>): number =>
+const countRestarts = ({ faults }: RunSummary): number =>
   (faults.crash?.effective ?? 0) + (faults.exit?.effective ?? 0)
 
-/** A run of the campaign. Without a verdict, it has failed. @internal */
-export type ComparedRun = Pick<RunResult, 'seed' | 'plan' | 'digest'> &
-  Partial<Pick<RunResult, 'verdict' | 'faults'>>
+/** A run of the campaign. Its plan is only made if it is compared. */
+export interface Candidate {
+  readonly events: number
+  toTrial(): Promise<SharingTrial>
+}
 
 /** @internal */
 export interface SharedStateFindings {
@@ -68,133 +38,97 @@ export interface SharedStateFindings {
   /** Whether the compared run also fails with separate variables. */
   readonly failsApart?: boolean
   readonly gaps?: readonly Gap[]
-  /** The reason why modules were not tested, if that is no gap. */
+  /** What the limits of the test have left out. */
   readonly notExamined?: readonly string[]
 }
 
 export class SharedStateTest {
   private readonly servers: number
-  /** The modules of the option `replace` before the runs. */
-  private readonly replacements: OuterStateSnapshot | undefined
+  private readonly state: ServerState
 
-  /** Create it before the runs. @param changing - the variables that the runs seem to change */
-  constructor(
-    private readonly subject: ScenarioInstance,
-    private readonly origin: ScenarioOrigin,
-    private readonly changing: () => readonly Outliving[],
-  ) {
-    this.servers = listSharingServers(subject.parts).length
-    const { sharedModules = {} } = getClusterMetadata(subject.parts.servers.process) ?? {}
-    if (Object.keys(sharedModules).length > 0) this.replacements = OuterStateSnapshot.of(sharedModules)
+  /** Create it before the runs, unless `recordServerState` has been called. */
+  constructor(private readonly subject: ScenarioInstance) {
+    this.state = getServerState(subject.scenario, subject.parameters)
+    // Ready protocols and scenarios are tested with the package.
+    this.servers = this.state.reachable?.hasUserCode === false ? 0 : listSharingServers(subject.parts).length
   }
 
-  /** Returns the runs to compare: the first one, then those with restarts, then the others. */
+  /** Returns the runs in the order of comparison: the first one, then in turn one with restarts and one without. */
   select(runs: readonly RunSummary[]): RunSummary[] {
     const hasFaults = runs.some(({ faults }) => countEffectiveFaults(faults) > 0)
-    if (this.servers === 0 || (this.servers === 1 && !hasFaults) || runs.length === 0) return []
+    if ((this.servers === 1 && !hasFaults) || runs.length === 0) return []
     // The plan of a seed that ends in 9 needs further runs.
     const [first, ...later] = runs.filter(({ seed }, i) => i === 0 || seed % 10 !== 9)
     const restarting = later.filter((run) => countRestarts(run) > 0)
     const others = later.filter((run) => !restarting.includes(run))
-    const inTurn = later.flatMap((_, i) => [restarting.at(i) ?? [], others.at(i) ?? []].flat())
-    const limits = this.seemsToChange ? EXTENDED_LIMITS : USUAL_LIMITS
-    let events = 0
-    return [first, ...inTurn]
-      .slice(0, limits.runs)
-      .filter((run, i) => (events += run.events) <= limits.events || i < MIN_RUNS)
+    return [first, ...later.flatMap((_, i) => [restarting.at(i) ?? [], others.at(i) ?? []].flat())]
   }
 
   /** @param differsNow - returns whether a run depends on earlier runs */
   async compare(
-    runs: readonly ComparedRun[],
-    differsNow: (run: ComparedRun) => Promise<boolean>,
+    candidates: readonly Candidate[],
+    differsNow: (trial: SharingTrial) => Promise<boolean>,
   ): Promise<SharedStateFindings> {
-    const { subject, servers } = this
-    if (runs.length === 0 || servers === 0) return {}
-    const trials = runs.map(({ seed, plan, digest, verdict = 'fail', faults = {} }) => ({
-      seed,
-      plan,
-      digest,
-      verdict,
-      starts: servers + countRestarts({ faults }),
-    }))
+    if (candidates.length === 0 || this.servers === 0) return {}
+    const { scenario, parameters } = this.subject
+    const copies = new StateCopies(this.state)
+    const runs = new SeparateRuns(scenario, parameters, copies)
+    let [compared, events] = [0, 0]
+    let doubtful: Sharing | undefined
     try {
-      const reloader = await findReloader()
-      const result: ReloadedResult = (await reloader?.(subject, trials, this.origin)) ?? {
-        copies: 'unloadable',
-        reason: 'this runtime cannot load modules again',
+      for (const candidate of candidates) {
+        const limits = copies.changed.length > 0 ? EXTENDED_LIMITS : USUAL_LIMITS
+        events += candidate.events
+        if (compared >= (events > limits.events ? MIN_RUNS : limits.runs)) break
+        const trial = await candidate.toTrial()
+        const sharing = await findSharing(runs, trial)
+        if (sharing !== undefined) rememberLeftovers(copies.changed)
+        const isWhole = !this.state.reachable?.isPartial && copies.tooLarge.length === 0
+        if (sharing && isWhole && (sharing.isReproduced || (await differsNow(trial))))
+          return this.toViolation(sharing)
+        if (doubtful && sharing) break
+        doubtful ??= sharing
+        compared++
       }
-      // State that outlives runs also explains why a fresh copy gives another run.
-      const found = runs.find(({ seed }) => seed === result.sharing?.seed)
-      if (found && (result.copies === 'same' || (await differsNow(found))))
-        return this.toViolation(result.sharing!)
-      if (result.copies === 'same') {
-        if (result.compared === undefined || !this.seemsToChange) return {}
-        const runs = formatCount(result.compared, 'run')
-        return { notExamined: [`shared modules beyond ${runs}, because each copy loads many modules`] }
-      }
-      const sharing = await this.compareBuilds(trials)
-      return sharing ? this.toViolation(sharing) : this.describeObstacle(result)
+      return this.describeLimits(copies, doubtful)
     } catch (error) {
-      const message = `the test for shared state has ended with an error: ${String((error as Error | null)?.message)}`
-      return { gaps: [{ code: 'shared-state-untested', subject: subject.scenario.name, message }] }
+      if (error instanceof CopiesExhausted) return this.describeLimits(copies, doubtful, compared)
+      return this.toGap(
+        `the test for shared state has ended with an error: ${String((error as Error | null)?.message)}`,
+      )
+    } finally {
+      copies.close()
     }
   }
 
-  /** Gives each start the variables of its own call of `build`. That needs no reloading. */
-  private async compareBuilds(trials: readonly SharingTrial[]): Promise<Sharing | undefined> {
-    const { scenario, parameters, parts } = this.subject
-    if (scenario.options(parameters).servers.process === parts.servers.process) return undefined
-    const copy = withExemption(scenario, 'altered-system')
-    return (await findSharing({ load: () => Promise.resolve(copy) }, trials, parameters)).sharing
+  /**
+   * @param doubtful - a difference that could also come from restoring only a part of the state
+   * @param compared - the number of compared runs, if the budget has ended the test
+   */
+  private describeLimits(copies: StateCopies, doubtful?: Sharing, compared?: number): SharedStateFindings {
+    if (doubtful !== undefined)
+      return this.toGap(
+        `seedbed may have restored only a part of the servers' variables, but it seems that ${this.toViolation(doubtful).violation!.message}`,
+      )
+    const { reachable } = this.state
+    const large = [...new Set(copies.tooLarge.map(describeVariable))].slice(0, MAX_NAMED_VARIABLES)
+    const notExamined = [
+      reachable === undefined && 'shared modules, because this runtime has no inspector',
+      reachable?.isPartial &&
+        `shared state beyond the nearest ${formatCount(MAX_FUNCTIONS, 'function')} or ${formatCount(MAX_OBJECTS, 'object')}`,
+      large.length > 0 && `shared state in ${large.join(', ')}, which is too large to restore`,
+      compared !== undefined &&
+        `shared state beyond ${formatCount(compared, 'run')}, because the servers change large objects`,
+    ].filter((text) => typeof text === 'string')
+    return notExamined.length > 0 ? { notExamined } : {}
   }
 
-  private describeObstacle(result: ReloadedResult): SharedStateFindings {
-    const { name } = this.subject.scenario
-    if (result.copies === 'unwanted') return {}
-    if (result.copies === 'drawn') return { gaps: [this.toDrawnGap(result.names)] }
-    const reason =
-      result.copies === 'unloadable'
-        ? result.reason
-        : result.copies === 'other'
-          ? 'the scenario gives other runs without the test runner'
-          : 'the scenario gives other runs each time that it is loaded'
-    if (result.sharing !== undefined) {
-      const message = `${reason}, and in these, ${this.toViolation(result.sharing).violation!.message}`
-      return { gaps: [{ code: 'scenario-not-reloadable', subject: name, message }] }
-    }
-    const gaps = this.listReachedVariables().map((variable): Gap => ({
-      code: 'scenario-not-reloadable',
-      subject: variable.name,
-      message: `the servers can reach the variable ${variable.name}, which the runs change. Whether they share it is not tested, because ${reason}. Export the scenario from its own module, or move the variable into the process`,
-    }))
-    return gaps.length > 0 ? { gaps } : { notExamined: [`shared modules, because ${reason}`] }
-  }
-
-  private toDrawnGap(names: readonly string[]): Gap {
-    const { scenario, parts } = this.subject
-    const code = 'value-drawn-at-import'
-    const name = names.find((one) => parts.untested?.includes(`${code}:${one}`)) ?? names.at(0)
-    const remedy = this.isCluster ? `To give each its own, ${LOAD_MODULE_REMEDY}` : 'Take it from env'
-    const message = `${name ?? 'a value'} comes from the clock or a random source when its module loads, and the run depends on it. All servers share one value, and a failure may not replay. ${remedy}`
-    return { code, subject: name ?? scenario.name, message }
-  }
-
-  private get seemsToChange(): boolean {
-    return this.listReachedVariables().length > 0 || Boolean(this.replacements?.changed().length)
+  private toGap(message: string): SharedStateFindings {
+    return { gaps: [{ code: 'shared-state-untested', subject: this.subject.scenario.name, message }] }
   }
 
   private get isCluster(): boolean {
     return getClusterMetadata(this.subject.parts.servers.process) !== undefined
-  }
-
-  /** Returns the changing variables, without those that only checks and clients mention, such as a list of results. */
-  private listReachedVariables(): Outliving[] {
-    const changing = this.changing()
-    if (changing.length === 0) return []
-    const { process } = this.subject.parts.servers
-    const reached = OuterStateSnapshot.of(getClusterMetadata(process)?.starts ?? [process])
-    return changing.filter(({ name }) => reached?.mentions(name.split(/[.[]/)[0]) !== false)
   }
 
   private toViolation({ seed, at, node, sentence, variables, ...sharing }: Sharing): SharedStateFindings {
@@ -220,5 +154,5 @@ export const LOAD_MODULE_REMEDY =
   "load its module in the function of cluster, instead of a static import or the option replace: const { Server } = await loadModule(() => import('./server.js'))"
 
 function describeVariable({ name, file }: Outliving): string {
-  return file === undefined ? name : `${name} of ${file.split(/[\\/]/).at(-1)}`
+  return !file ? name : `${name} of ${file.split(/[\\/]/).at(-1)}`
 }

@@ -1,24 +1,16 @@
-/** Tests whether servers depend on variables that they share, by comparing runs with shared and with separate copies of a scenario. */
+/** Tests whether servers depend on variables that they share, by comparing runs with shared and with separate contents. */
 import { getClusterMetadata } from '../../../engine/kernel/member-state.js'
-import type { Plan, RunResult, RunVerdict } from '../../run/index.js'
-import type { Parameters } from '../../scenario/index.js'
+import type { RunResult } from '../../run/index.js'
 import { OuterStateSnapshot, type Outliving } from '../reflection/outer-state.js'
 import { findDivergence } from './divergence.js'
-import { type Copier, SeparateRuns } from './separate-runs.js'
+import type { SeparateRunOptions, SeparateRuns } from './separate-runs.js'
 
 export const SHARED_STATE_CHECK = 'shared-state'
 
-/** A run of the campaign, as plain data. @internal */
-export interface SharingTrial {
-  readonly seed: number
-  readonly plan: Plan
-  readonly digest: string
-  readonly verdict: RunVerdict
-  /** How often a server has started in it, or an estimate. */
-  readonly starts: number
-}
+/** A run of the campaign. */
+export type SharingTrial = Pick<RunResult, 'seed' | 'plan' | 'digest' | 'verdict'>
 
-/** A run that is different if each start of a server has its own variables. @internal */
+/** A run that is different if each start of a server has its own variables. */
 export interface Sharing {
   readonly seed: number
   /** The virtual time and the node of the first difference. */
@@ -28,19 +20,12 @@ export interface Sharing {
   readonly sentence: string
   /** Whether the run also differs if a server keeps its variables in a crash. */
   readonly isBetweenServers: boolean
-  /** The variables that seem to change in the run. They only name the cause. */
+  /** The variables that seem to cause the difference. */
   readonly variables: readonly Outliving[]
   /** Whether the run fails with separate variables. */
   readonly failsApart: boolean
-}
-
-/** @internal */
-export interface SharingResult {
-  readonly sharing?: Sharing | undefined
-  /** `other`: a copy gives another run than the campaign's code. `unrepeatable`: two copies give different runs. */
-  readonly copies: 'same' | 'other' | 'unrepeatable'
-  /** The number of compared trials, if the copies were too large for all. */
-  readonly compared?: number
+  /** Whether the initial contents give the campaign's run. If not, that depends on earlier runs, or on state that was not restored. */
+  readonly isReproduced: boolean
 }
 
 type Outcome = Pick<RunResult, 'digest' | 'verdict'>
@@ -49,64 +34,58 @@ const isSame = (one: Outcome, other: Outcome): boolean =>
   one.digest === other.digest && one.verdict === other.verdict
 
 /**
- * Runs trials with a copy for each start of a server, until one differs for that reason. Caches, loggers and counters for metrics cause no
- * difference. @internal
+ * Runs a trial with a copy for each start of a server. Caches, loggers and counters for metrics cause no difference. Runs that do not repeat
+ * are left to the test for determinism.
  */
-export async function findSharing(
-  copier: Copier,
-  trials: readonly SharingTrial[],
-  parameters: Parameters,
-): Promise<SharingResult> {
-  const runs = new SeparateRuns(copier, parameters)
-  let copies: SharingResult['copies'] = 'same'
-  for (const [compared, trial] of trials.entries()) {
-    if (compared > 0 && copier.isExhausted) return { copies, compared }
-    const apart = await runs.run(trial, 'start', {}, trial.starts).catch(async (error: unknown) => {
-      // If an unchanged copy throws too, it lacks something of the test runner.
-      if (await runs.run(trial, 'nobody').then(Boolean, () => false)) throw error
-    })
-    if (apart === undefined) return { copies: 'other' }
-    if (isSame(apart, trial)) continue
-    const fresh = await runs.run(trial, 'nobody')
-    if (!isSame(fresh, trial)) {
-      if (!isSame(fresh, await runs.run(trial, 'nobody'))) return { copies: 'unrepeatable' }
-      copies = 'other'
-    }
-    if (isSame(apart, fresh)) continue
-    const sharing = await compare(runs, trial, fresh, apart)
-    if (sharing !== undefined) return sharing === 'unrepeatable' ? { copies: sharing } : { sharing, copies }
+export async function findSharing(runs: SeparateRuns, trial: SharingTrial): Promise<Sharing | undefined> {
+  const apart = await runs.run(trial, 'start')
+  if (isSame(apart, trial)) return undefined
+  const fresh = await runs.run(trial, 'nobody')
+  if (isSame(apart, fresh)) return undefined
+  // Clients, checks and stories may share variables with servers on purpose, so they have another copy in both compared runs. A check that
+  // reads such a variable may then end both runs before they differ.
+  const options = { hasChecks: isSame(await runs.run(trial, 'all'), fresh) }
+  const one = await runs.run(trial, 'all', { ...options, trace: true })
+  const other = await runs.run(trial, 'start', { ...options, trace: true })
+  if (isSame(one, other)) return undefined
+  if (!isSame(one, await runs.run(trial, 'all', options))) return undefined
+  if (!isSame(other, await runs.run(trial, 'start', options))) return undefined
+  return {
+    seed: trial.seed,
+    ...describeDifference(one, other),
+    isBetweenServers: !isSame(one, await runs.run(trial, 'server', options)),
+    variables:
+      (await findCause(runs, trial, options)) ?? (await findVariablesOfBuild(runs, trial, one, other)),
+    failsApart: apart.verdict === 'fail',
+    isReproduced: isSame(fresh, trial),
   }
-  return { copies }
 }
 
-/**
- * Compares with a run whose servers share one copy. Clients, checks and stories have another copy in both runs, because they may share
- * variables with servers on purpose.
- */
-async function compare(
+/** The number of changed variables that are separated one by one. */
+const MAX_TRIED_VARIABLES = 8
+
+/** Returns the first variable whose separation alone changes the run, or else all changed ones. Undefined if the call of `build` is the cause. */
+async function findCause(
   runs: SeparateRuns,
   trial: SharingTrial,
-  fresh: Outcome,
-  apart: Outcome,
-): Promise<Sharing | 'unrepeatable' | undefined> {
-  // A check that reads the variables of servers may end both runs before they differ.
-  const hasChecks = isSame(await runs.run(trial, 'all'), fresh)
-  const one = await runs.run(trial, 'all', { hasChecks, trace: true })
-  const other = await runs.run(trial, 'start', { hasChecks, trace: true }, trial.starts)
-  if (isSame(one, other)) return undefined
-  if (!isSame(one, await runs.run(trial, 'all', { hasChecks }))) return 'unrepeatable'
-  if (!isSame(other, await runs.run(trial, 'start', { hasChecks }, trial.starts))) return 'unrepeatable'
-  const isBetweenServers = !isSame(one, await runs.run(trial, 'server', { hasChecks }, trial.starts))
-  const variables = await findChangedVariables(runs, trial, one, other)
-  const failsApart = apart.verdict === 'fail'
-  return { seed: trial.seed, ...describeDifference(one, other), isBetweenServers, variables, failsApart }
+  options: SeparateRunOptions,
+): Promise<Outliving[] | undefined> {
+  const differs = async (name: string | undefined): Promise<boolean> => {
+    const selected: SeparateRunOptions = { ...options, isSeparate: (slot) => slot.name === name }
+    return !isSame(await runs.run(trial, 'all', selected), await runs.run(trial, 'start', selected))
+  }
+  if (await differs(undefined)) return undefined
+  const { changed } = runs.copies
+  for (const name of [...new Set(changed.map((slot) => slot.name))].slice(0, MAX_TRIED_VARIABLES))
+    if (await differs(name)) return changed.filter((slot) => slot.name === name)
+  return changed
 }
 
 /** The kinds of entries in a trace that are events of the simulator. */
 const EVENT_KINDS = new Set(['start', 'deliver', 'timeout', 'wake', 'invoke', 'operate'])
 
 /** Looks at the variables of servers near the first difference, and else at the end. A lock may be free again by then. */
-async function findChangedVariables(
+async function findVariablesOfBuild(
   runs: SeparateRuns,
   trial: SharingTrial,
   one: RunResult,
@@ -119,13 +98,13 @@ async function findChangedVariables(
   for (const events of [before.length, one.events]) {
     let snapshot: OuterStateSnapshot | undefined
     const watch = (factory: object): void => {
-      snapshot ??= OuterStateSnapshot.ofAllFields(getClusterMetadata(factory)?.starts ?? [factory])
+      snapshot = OuterStateSnapshot.of(getClusterMetadata(factory)?.starts ?? [factory])
     }
     await runs.run(trial, 'all', { hasChecks: false, events, watch })
     const changed = snapshot?.changed() ?? []
     if (changed.length > 0) return changed
   }
-  return (runs.copier.globals ?? []).map((key) => ({ name: `globalThis.${key}` }))
+  return []
 }
 
 function describeDifference(one: RunResult, other: RunResult): Pick<Sharing, 'at' | 'node' | 'sentence'> {

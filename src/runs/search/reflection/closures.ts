@@ -26,3 +26,22 @@ export const removeTexts = (source: string): string =>
   source.replace(/\/\/.*|\/\*[^]*?\*\/|(['"])(?:\\.|(?!\1).)*\1|`(?:\\[^]|[^`])*`/g, (text) =>
     text.startsWith('`') ? `(${text.match(/(?<=\$\{)[^}]*/g)?.join() ?? ''})` : ' ',
   )
+
+const ASSIGNMENT = String.raw`(?:\*\*|<<|>>>?|&&|\|\||\?\?|[-+*/%&|^])?=(?![=>])`
+const ASSIGNED_NAMES = new RegExp(
+  [
+    String.raw`(?<![\w$]|[^.]\.(?!#)|#|(?:let|const|var) )#?[\w$]+\s*(?=\+\+|--|${ASSIGNMENT})`,
+    String.raw`(?<=\+\+|--)\s*(?:[\w$]+\.)?#?[\w$]+`,
+    String.raw`(?<=for\s*\()\s*[\w$]+(?=\s+(?:of|in)\b)`,
+    // The names in a pattern, as in `[a, b] = [b, a]`.
+    String.raw`(?<![\w$\])]|(?:let|const|var) )[[{][^;=]{0,200}[\]}]\s*(?==[^=>])`,
+  ].join('|'),
+  'g',
+)
+
+/** Returns the variables and private fields that source code may assign. It can list too many. */
+export const listAssigned = (source: string): string[] =>
+  source
+    .match(ASSIGNED_NAMES)
+    ?.join(' ')
+    .match(/#?[\w$]+/g) ?? []

@@ -97,28 +97,6 @@ export class OuterStateSnapshot {
     })
   }
 
-  /** Like `of`, but also records static fields and `#private` fields. That is slower. */
-  static ofAllFields(parts: object): OuterStateSnapshot | undefined {
-    return ScopeInspector.use((scopes) => {
-      const state = new OuterStateSnapshot()
-      state.walk(parts, scopes)
-      // The loop adds items to the map that it reads.
-      for (const [object, { name, by }] of state.holders) {
-        const isClass = typeof object === 'function'
-        const hasPrivate = /#\w/.test(getSource(isClass ? object : object.constructor))
-        const read = (): unknown[] =>
-          ScopeInspector.use((now) => now.hiddenFieldsOf(object).map(([, value]) => value)) ?? []
-        const hidden = hasPrivate ? read() : []
-        const isSame = (): boolean => read().every((value, i) => Object.is(value, hidden[i]))
-        const contents = { entries: [], isWhole: false, isSame, restore() {} }
-        if (hidden.length > 0) state.holders.set(hidden, { name, by, parent: object, contents })
-        for (const value of [...hidden, ...(isClass ? (Object.values(object) as unknown[]) : [])])
-          if (isObjectOrFunction(value)) state.walk(value, scopes, name, by)
-      }
-      return state
-    })
-  }
-
   /** Returns the part that belongs to the user's functions. It omits all that is reached through a package, such as the test runner. */
   ofUser(): OuterStateSnapshot {
     const own = new OuterStateSnapshot()
@@ -171,13 +149,6 @@ export class OuterStateSnapshot {
     const isUnique = isObjectOrFunction(value) || typeof value === 'symbol'
     return (
       isUnique && [...this.variables.values()].some((variables) => Object.values(variables).includes(value))
-    )
-  }
-
-  /** Returns whether a visited function refers to a variable or class with this name. */
-  mentions(name: string): boolean {
-    return [...this.variables].some(
-      ([code, variables]) => name in variables || Reflect.get(code, 'name') === name,
     )
   }
 
@@ -290,11 +261,9 @@ export class OuterStateSnapshot {
     return found ?? []
   }
 
-  private walk(parts: object, scopes: ScopeInspector, rootName = '', holder?: object): void {
+  private walk(parts: object, scopes: ScopeInspector): void {
     const allowance = new SnapshotBudget()
-    const waiting: [value: unknown, name: string, by?: object, parent?: object][] = [
-      [parts, rootName, holder],
-    ]
+    const waiting: [value: unknown, name: string, by?: object, parent?: object][] = [[parts, '']]
     // The loop adds items to the list that it reads.
     for (const [value, name, by, parent] of waiting) {
       if (this.holders.size >= MAX_OBJECTS) break

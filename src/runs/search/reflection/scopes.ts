@@ -62,9 +62,15 @@ export class ScopeInspector {
     return { file: this.fileIn(found), scopes: this.scopesIn(found) }
   }
 
-  /** Returns the `#private` fields of an object, and the target, receiver and arguments of a bound function. */
+  /** Returns the `#private` fields of an object, the target of a proxy, and the target, receiver and arguments of a bound function. */
   hiddenFieldsOf(asked: object): [name: string, value: unknown][] {
-    return this.session.readHidden(this.session.listHidden(asked), /^#|TargetFunction|Bound/)
+    return this.session.readHidden(this.session.listHidden(asked), /^#|Target|Bound/)
+  }
+
+  /** Returns the keys and values of a WeakMap or a WeakSet. */
+  weakValuesOf(asked: object): unknown[] {
+    const [[, entries]] = this.session.readHidden(this.session.listHidden(asked), /Entries/)
+    return Array.from(entries as ArrayLike<object>).flatMap((entry): unknown[] => Object.values(entry))
   }
 
   /** Returns the files of all scripts of this thread, as paths or URLs. */

@@ -49,15 +49,12 @@ export class TaskThread {
   /**
    * @param file - the compiled entry module of the worker, which must call `serveTasks`
    * @param where - returns advice on how to find the code in which a blocked thread is stuck
-   * @param hasPreloads - whether it gets the preloads of the process. That of tsx would compile a second copy of this package
    */
-  constructor(file: string, where: (seed: number) => string = describeHowToLocate, hasPreloads = true) {
+  constructor(file: string, where: (seed: number) => string = describeHowToLocate) {
     this.endWatch = watchHeartbeats(1, (seed, text) => {
       // Do not terminate a blocked thread while the inspector is open, because it may only be paused at a breakpoint.
       if (inspector.url() === undefined) void this.end(`${text}: ${where(seed)}`)
     })
-    // Yarn's Plug'n'Play needs its preload to find any package.
-    const isBare = !hasPreloads && process.versions.pnp === undefined
     // In jest, `process.env` is a copy that threads do not inherit. A thread writes no coverage, because it runs instrumented
     // copies of the project's files.
     this.worker = new Worker(builtFile(file), {
@@ -66,9 +63,7 @@ export class TaskThread {
       env: {
         ...process.env,
         ...(process.env.NODE_V8_COVERAGE && { NODE_V8_COVERAGE: '' }),
-        ...(isBare && { NODE_OPTIONS: '' }),
       },
-      ...(isBare && { execArgv: [] }),
     })
       .on(
         'message',

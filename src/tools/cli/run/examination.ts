@@ -1,3 +1,4 @@
+import { recordServerState } from '../../../runs/search/internal.js'
 import type { Signal } from 'seedbed/search'
 import { getStrategy } from '../../load/subject.js'
 import { LocalExecutor } from '../../campaign/executor.js'
@@ -24,6 +25,7 @@ export function createCampaignContext(
     ...(mutant && { mutant }),
   }
   const source = new ModuleSource(subject)
+  recordServerState(scenario, subject.parameters)
   return {
     ...pickSettings(job),
     code,

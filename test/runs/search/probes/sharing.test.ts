@@ -1,80 +1,120 @@
-import { describe, expect, it } from 'vitest'
-import { callers, external, run, scenario, services, type Env, type Process } from 'seedbed'
-import { findSharing } from '../../../../src/runs/search/probes/sharing.js'
+import { EventEmitter } from 'node:events'
+import { describe, expect, it, vi } from 'vitest'
+import { callers, ensure, external, scenario, services, type Env } from 'seedbed'
+import { campaign } from 'seedbed/search'
+import { listAssigned } from '../../../../src/runs/search/reflection/closures.js'
 
-/** A scenario whose servers a and b are made by `module`, called anew as if it were loaded anew. */
-const load = (module: () => (env: Env) => Process) => () => {
-  const process = module()
+type Work = (n: number, id: string) => unknown
+
+/** Server a hands each request on to b, and responds with what `work` returns at both. */
+function createScenario(work: Work, checks: any[] = []) {
+  const process = (env: Env) => ({
+    serve: async (n: number) =>
+      env.id === 'b' ? work(n, 'b') : [work(n, 'a'), await env.call('b', n, { timeout: 50 })],
+  })
   return scenario({
     name: 'sharing',
     servers: services({ a: process, b: process }),
     clients: callers('a', { count: 1, requests: 5, request: ({ n }) => n }),
     duration: 100,
-    checks: [],
+    checks,
     defaultChecks: false,
   })
 }
 
-async function judged(module: () => (env: Env) => Process) {
-  const again = load(module)
-  const { seed, plan, digest, verdict } = await run(again(), { seed: 1 })
-  const trial = { seed, plan, digest, verdict, starts: 1 }
-  return findSharing({ load: () => Promise.resolve(again()) }, [trial], {})
+async function judge(work: Work, checks?: any[]) {
+  const { failures, gaps, notExamined } = await campaign(createScenario(work, checks), { seeds: 2 })
+  return { message: failures[0]?.violations[0].message, gaps, notExamined }
 }
 
-/** Server a hands each request on to b, and answers with what `work` returns at both. */
-const both = (work: (n: number, id: string) => unknown) => (env: Env) => ({
-  serve: async (n: number) =>
-    env.id === 'b' ? work(n, 'b') : [work(n, 'a'), await env.call('b', n, { timeout: 50 })],
+const carries = (name: string) => ({
+  message: expect.stringMatching(`^${name} (of sharing.test.ts )?carries data between servers`),
 })
 
-describe('findSharing', () => {
-  it.each([
-    ['a Map', 'store', () => { const store = new Map<number, string>(); return both((n, id) => (store.has(n) || store.set(n, id), store.get(n))) }], // prettier-ignore
-    ['a number', 'total', () => { let total = 0; return both(() => ++total) }], // prettier-ignore
-  ])('names the module variable if servers share %s', async (_what, name, module) => {
-    expect((await judged(module)).sharing).toMatchObject({
-      seed: 1,
-      isBetweenServers: true,
-      variables: [{ name }],
-      sentence: expect.stringContaining('on b'),
-    })
+// prettier-ignore
+const SHARED: [what: string, name: string, create: () => Work][] = [
+  ['a Map', 'store', () => { const store = new Map(); return (n, id) => (store.has(n) || store.set(n, id), store.get(n)) }],
+  ['a number', 'total', () => { let total = 0; return () => ++total }],
+  ['a variable that is set once', 'holder', () => { let holder: string; return (_, id) => (holder ??= id) }],
+  ['a variable in a pattern', 'last', () => { let last = ''; return (_, id) => { const before = last; [last] = [id]; return before } }],
+  ['a lock that is free after each request', 'lock', () => { const lock = new Set(); return (n, id) => id === 'a' ? lock.add(n).size : lock.delete(n) }],
+  ['one of two closures of the same code', 'count', () => { const create = () => { let count = 0; return () => ++count }; const [unused, next] = [create(), create()]; return () => (unused(), next()) }],
+  ['a private field', 'ids', () => { const ids = new (class { #last = 0; next() { return ++this.#last } })(); return () => ids.next() }],
+  ['a static private field', 'Ids', () => { class Ids { static #last = 0; static next() { return ++Ids.#last } } return () => Ids.next() }],
+  ['a variable that only a field initialiser changes', 'made', () => { let made = 0; class Job { id = ++made } return () => new Job().id }],
+  ['a field of a function', 'next', () => { function next(): number { return ++next.last } next.last = 0; return next }],
+  ['a bound method', 'push', () => { const list: number[] = [], push = list.push.bind(list); return (n) => push(n) }],
+  ['a proxy', 'state', () => { const state = new Proxy({ count: 0 }, {}); return () => ++state.count }],
+  ['bytes', 'bytes', () => { const bytes = new Uint8Array(1); return () => ++bytes[0] }],
+  ['a Date', 'clock', () => { const clock = new Date(0); return () => clock.setTime(clock.getTime() + 1) }],
+  ['a field with a symbol', 'box', () => { const key = Symbol('count'), box = { [key]: 0 }; return () => ++box[key] }],
+  ['a WeakSet', 'taken', () => { const key = {}, taken = new WeakSet(); return () => taken.has(key) || !taken.add(key) }],
+  ['an EventEmitter', 'bus', () => { const bus = new EventEmitter(); return (_, id) => bus.removeAllListeners(id).on(id, () => {}).eventNames().length }],
+  ['a variable beside counters for metrics', 'holder', () => { const served = { all: 0 }; let holder: string; return (_, id) => (served.all++, holder ??= id) }],
+]
+
+describe('the test for shared state', () => {
+  it.each(SHARED)('names the variable if servers share %s', async (_, name, create) => {
+    expect(await judge(create())).toMatchObject(carries(name))
+  })
+
+  it('reports a lock again that an earlier campaign has left taken', async () => {
+    let holder: string
+    const claim: Work = (_, id) => (holder ??= id)
+    expect([await judge(claim), await judge(claim)]).toMatchObject([carries('holder'), carries('holder')])
   })
 
   it('allows an object that is declared as external, but no other variable beside it', async () => {
-    const module = (step: number) => () => {
-      const bank = external({ total: 0 })
+    const create = (step: number): Work => {
+      let lastId = 0
+      const createId = () => ++lastId
+      const bank = external({ charge: createId })
       let other = 0
-      return both(() => ++bank.total + (other += step))
+      return () => (bank.charge() < createId() ? (other += step) : 'the ids repeat')
     }
-    expect(await judged(module(0))).toEqual({ copies: 'same' })
-    expect((await judged(module(1))).sharing).toBeDefined()
+    expect(await judge(create(0))).toEqual({})
+    expect(await judge(create(1))).toMatchObject(carries('other'))
   })
 
-  it('allows shared caches, constants and write-only counters', async () => {
-    const harmless = () => {
-      const counts = { served: 0 }
-      const squares = new Map<number, number>()
-      const names = { a: 'one', b: 'two' } as Record<string, string>
-      return both((n, id) => {
-        counts.served++
-        if (!squares.has(n)) squares.set(n, n * n)
-        return `${names[id]} ${squares.get(n)}`
-      })
+  it('allows caches, constants and spies, and leaves their contents in place', async () => {
+    const squares = new Map<number, number>()
+    const getPrice = vi.fn(() => 3)
+    let names: Record<string, string> | undefined
+    const work: Work = (n, id) => {
+      names ??= { a: 'one', b: 'two' }
+      if (!squares.has(n)) squares.set(n, n * n)
+      return `${names[id]} ${squares.get(n)} ${getPrice()}`
     }
-    expect(await judged(harmless)).toEqual({ copies: 'same' })
+    expect(await judge(work)).toEqual({})
+    expect([squares.size, names]).toEqual([3, { a: 'one', b: 'two' }])
   })
 
-  it('does not report a module that behaves differently each time it is loaded', async () => {
-    let loaded = 0
-    const changing = () => {
-      const number = ++loaded
-      const counts = { served: 0 }
-      return both((n) => {
-        counts.served++
-        return n + number
-      })
-    }
-    expect(await judged(changing)).toEqual({ copies: 'unrepeatable' })
+  it('allows a variable that servers set for a check', async () => {
+    const last = { id: '' }
+    const check = ensure('known', () => ['', 'a', 'b'].includes(last.id))
+    expect((await judge((n, id) => ((last.id = id), n), [check])).message).toBeUndefined()
   })
+
+  it('reports no violation if only a part of some state can be restored', async () => {
+    const list = Array.from({ length: 20_000 }, () => '')
+    let { length } = list
+    const { message, gaps } = await judge((_, id) => (list.push(id), list[length++]))
+    expect([message, gaps]).toMatchObject([undefined, [{ code: 'shared-state-untested' }]])
+  })
+
+  it('lists an object that is too large to restore', async () => {
+    const table = new Map<unknown, number>(Array.from({ length: 20_000 }, (_, i) => [i, i]))
+    expect((await judge((n, id) => table.set(id, n).has(id))).notExamined).toEqual([
+      'shared state in table of sharing.test.ts, which is too large to restore',
+    ])
+  })
+})
+
+it.each([
+  ['a = 1; b += 2; c ??= 3; d++; --e; f >>>= 1', 'a b c d e f'],
+  ['this.#a = 1; ++this.#b; Lock.#c ||= 1', '#a this #b #c'],
+  ['[a, b] = [b, a]; ({ c } = d); for (e of f) g()', 'a b c e'],
+  ['const a = 1; let b = 2; c.d = 3; e == f; g <= h; i => j; k[l] = 1; const { m } = n', ''],
+])('listAssigned reads %s', (source, names) => {
+  expect(listAssigned(source).join(' ')).toBe(names)
 })

@@ -2,8 +2,8 @@
 import { createRequire } from 'node:module'
 import { pathToFileURL } from 'node:url'
 import { runInThisContext } from 'node:vm'
-import { v8Coverage } from '../../engine/kernel/guard/v8-coverage.js'
-import type { CurrentTest } from '../campaign/current-test.js'
+import { v8Coverage } from '../../../engine/kernel/guard/v8-coverage.js'
+import type { CurrentTest } from '../current-test.js'
 
 type EsmRegistry = ReadonlyMap<string, { readonly status?: string; readonly namespace: unknown }>
 type MockDecision = boolean | { readonly shouldMock: boolean }
@@ -17,7 +17,9 @@ interface CommonRuntime {
 /** The runtime of jest 29 and early versions of jest 30. */
 interface OldRuntime extends CommonRuntime {
   readonly _explicitShouldMock: ReadonlyMap<string, boolean>
-  readonly _explicitShouldMockModule: unknown
+  readonly _explicitShouldMockModule: ReadonlyMap<string, boolean>
+  readonly _virtualModuleMocks: unknown
+  readonly esmConditions: unknown
   readonly _virtualMocks: unknown
   readonly _esmoduleRegistry?: EsmRegistry
   readonly cjsConditions: unknown
@@ -26,13 +28,12 @@ interface OldRuntime extends CommonRuntime {
     getModuleID(virtual: unknown, from: string, id: string, options: object): string
   }
   _shouldMockCjs(from: string, id: string, explicit: unknown): boolean
-  _shouldMockModule(from: string, id: string, explicit: unknown): Promise<boolean>
 }
 
 interface NewRuntime extends CommonRuntime {
   readonly mockState: {
     shouldMockCjs(from: string, id: string): MockDecision
-    shouldMockEsmAsync(from: string, id: string): Promise<MockDecision>
+    shouldMockEsmSync(from: string, id: string): MockDecision
     getCjsModuleId(from: string, id: string): string
     isExplicitlyUnmocked(moduleId: string): boolean
   }
@@ -78,12 +79,14 @@ export const hasCjsMock = (runtime: JestRuntime, from: string, id: string): bool
       : runtime._shouldMockCjs(from, id, runtime._explicitShouldMock),
   )
 
-export const hasEsmMock = async (runtime: JestRuntime, from: string, id: string): Promise<boolean> =>
-  isMock(
-    await ('mockState' in runtime
-      ? runtime.mockState.shouldMockEsmAsync(from, id)
-      : runtime._shouldMockModule(from, id, runtime._explicitShouldMockModule)),
+export function hasEsmMock(runtime: JestRuntime, from: string, id: string): boolean {
+  if ('mockState' in runtime) return isMock(runtime.mockState.shouldMockEsmSync(from, id))
+  const { _resolver, _explicitShouldMockModule, _virtualModuleMocks, esmConditions: conditions } = runtime
+  return (
+    _explicitShouldMockModule.get(_resolver.getModuleID(_virtualModuleMocks, from, id, { conditions })) ===
+    true
   )
+}
 
 /** Returns whether `require` would load a package's file in `__mocks__`, which needs no call of `jest.mock`. */
 export function hasAutomaticMock(runtime: JestRuntime, from: string, id: string): boolean {

@@ -4,7 +4,7 @@ import { InputError, formatValue } from '../../engine/input/index.js'
 import { objectRule } from '../../runs/run/option-rules.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
 
-/** Reads the arguments of `simTest`. The runner and the command both need them. @throws InputError */
+/** Reads the arguments of `simTest`. @throws InputError */
 export function readSimTest<O>(given: readonly unknown[]): { name: string; scenario: Scenario; options: O } {
   const title = typeof given[0] === 'string' ? given[0] : undefined
   const [scenario, ...rest] = given.slice(title === undefined ? 0 : 1)
