@@ -139,7 +139,7 @@ simTest(scenario({ name: 'app', servers: programs({ app: { file: './app.cjs' } }
   )
   const { code, text } = await project.shell('node_modules/.bin/vitest run alias.test.js -c alias.config.js')
   expect(text.replace(/\s+/g, ' ')).toMatch(
-    /gives other runs without the test runner.*built\.js carries data between servers/,
+    /`lines` loads "claims" without the test runner, so it would test different code: only the test uses code of source\.js/,
   )
   expect(text).toContain('from port.cjs, but the test runner would load source.js')
   expect(code, text).toBe(1)
@@ -156,7 +156,7 @@ it('the README example of a new protocol prints the failure shown in the README'
 })
 
 it('a cluster test with workers reports a mocked import that only a worker makes', async () => {
-  project.write('member.js', "if (globalThis.isWorker) await import('./luck.js')")
+  project.write('member.js', "if (globalThis.isWorker) await import('./luck.js').catch(() => {})")
   project.write(
     'members.js',
     `import { scenario } from 'seedbed'

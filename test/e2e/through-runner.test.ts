@@ -218,18 +218,9 @@ test('later', () => new Promise((resolve) => setTimeout(resolve, 500)))`,
   expect(readdirSync(project.folder).filter((name) => name.includes('seedbed'))).toEqual([])
 })
 
-it('simTest with lines: true lists unreached lines separately for each scenario defined in the test file', async () => {
-  const price =
-    "const price = (kind) => (cents) => {\nif (kind === 'net')\nreturn cents + 0\nelse\nreturn cents * 1\n}"
-  const tests =
-    "describe.each(['net', 'gross'])('%s', (kind) => simTest(prices(price(kind)), { seeds: 1, lines: true }))"
-  project.write('a.test.js', `${VITEST}import { describe } from 'vitest'\n${price}\n${tests}`)
-  expect(await sh('vitest run')).toEqual(
-    ends(
-      0,
-      /"net prices": no run has reached:\n[^\n]*cents \* 1.*"gross prices": no run has reached:\n[^\n]*cents \+ 0/s,
-    ),
-  )
+it('simTest with lines: true asks for a module, instead of loading the test file again', async () => {
+  project.write('a.test.js', `${VITEST}simTest(prices((cents) => cents), { seeds: 1, lines: true })`)
+  expect(await sh('vitest run')).toEqual(ends(1, 'lines: needs a module that exports the scenario'))
 })
 
 it('seedbed replay and shrink do not run the code after a failing assertPasses', async () => {
@@ -330,7 +321,5 @@ it('the studio rejects the failure of a test that only a mock causes', async () 
     `${VITEST}import till from './till.js'\n${mock}\nsimTest(till, { report: false })`,
   )
   await sh('vitest run')
-  expect(await seedbed(`studio ${STORED} --no-open`)).toEqual(
-    ends(2, 'runs differently without the test runner'),
-  )
+  expect(await seedbed(`studio ${STORED} --no-open`)).toEqual(ends(2, 'which till.js imports, has a mock'))
 })

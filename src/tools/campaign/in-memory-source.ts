@@ -42,6 +42,7 @@ export class InMemorySource implements ScenarioSource {
   /** The reason why seedbed's loader cannot load the scenario. */
   obstacle = 'no module exports the scenario'
   private readonly modules: ModuleSource[] = []
+  private mock: Promise<string | undefined> | undefined
   private located: Promise<ModuleSource | string> | undefined
   /** The functions that end the workers. */
   readonly closers: (() => Promise<unknown>)[] = []
@@ -155,7 +156,11 @@ export class InMemorySource implements ScenarioSource {
   }
 
   /** Describes a mocked module that seedbed's loader would run. */
-  private async describeMock(): Promise<string | undefined> {
+  private describeMock(): Promise<string | undefined> {
+    return (this.mock ??= this.findMock())
+  }
+
+  private async findMock(): Promise<string | undefined> {
     const { guess, code } = this
     if (guess?.file === undefined || statOf(guess.file) === undefined) return undefined
     const { untested } = code.scenario.options(code.parameters)

@@ -51,6 +51,7 @@ const COMMANDS = {
 
 const toTest = (head: string): string => `${toLogging('the test file')}${head}
 import assert from 'node:assert'
+import 'seedbed/node'
 import { assertPasses } from 'seedbed/test'
 const { green, red } = await import('./scenario.js')
 const options = { seeds: 3, shrink: 0, report: false }

@@ -1,6 +1,7 @@
 import { isArrayBuffer, isMap, isSet } from '../../../engine/input/any-realm.js'
 import { type BinaryData, viewAsBytes } from '../../../engine/input/bytes.js'
 import { loadBuiltinModule } from '../../../engine/kernel/guard/host.js'
+import { isNative } from './closures.js'
 import { isTrap } from '../../../engine/kernel/traps.js'
 
 /** A read limit shared by many object snapshots. It keeps snapshotting fast even if a scenario references a huge amount of data. */
@@ -46,7 +47,19 @@ export function takeSnapshot(
 ): ObjectSnapshot {
   return isBinary(object)
     ? new BytesSnapshot(object, allowance, most)
-    : new EntriesSnapshot(object, allowance, most)
+    : new EntriesSnapshot(hideOverrides(object), allowance, most)
+}
+
+/** Gives an instance of a subclass of Map or Set the built-in methods. Its own may evict entries, or change other fields. */
+function hideOverrides(object: object): object {
+  const base = isMap(object) ? Map.prototype : isSet(object) ? Set.prototype : undefined
+  if (base === undefined || isNative(object.constructor)) return object
+  return new Proxy(object, {
+    get(_, key) {
+      const value: unknown = Reflect.get(base, key, object)
+      return typeof value === 'function' ? (value.bind(object) as unknown) : value
+    },
+  })
 }
 
 /** The length above which only the elements of an array are copied. That is far faster than reading them as fields. */

@@ -34,6 +34,10 @@ const nodeEvents = loadBuiltinModule<object>('node:events')
 
 const isOfPackage = (file = ''): boolean => file.includes('/node_modules/')
 
+interface Spy {
+  getMockImplementation?(): unknown
+}
+
 export type Root = readonly [value: unknown, label: Outliving]
 
 export class ReachableState {
@@ -146,11 +150,10 @@ export class ReachableState {
 
   /** Records the contents of an object, and returns its entries. */
   private addSlot(object: object, label: Outliving): readonly (readonly [unknown, unknown])[] {
-    const contents = takeSnapshot(object, this.allowance)
-    if (!Object.isFrozen(object) || isMap(object) || isSet(object))
-      this.slots.push(createObjectSlot(label, object, contents))
-    // A snapshot has neither symbols nor the fields of a collection.
     const isCollection = isMap(object) || isSet(object)
+    const contents = takeSnapshot(object, this.allowance)
+    if (isCollection || !Object.isFrozen(object)) this.slots.push(createObjectSlot(label, object, contents))
+    // A snapshot has neither symbols nor the fields of a collection.
     const keys = isCollection ? Reflect.ownKeys(object) : Object.getOwnPropertySymbols(object)
     const fields = keys.map((key) => {
       const { value, writable } = Object.getOwnPropertyDescriptor(object, key) as {
@@ -180,7 +183,8 @@ export class ReachableState {
   }
 
   private visitFunction(code: object, reachedBy: Outliving): void {
-    if (isSpy(code) || isHosting(code as ProcessFactory)) return
+    if (isHosting(code as ProcessFactory)) return
+    if (isSpy(code)) return this.add((code as Spy).getMockImplementation?.(), reachedBy)
     if (isNative(code)) return Object.hasOwn(code, 'prototype') ? undefined : this.addHidden(code, reachedBy)
     if (this.functions++ >= MAX_FUNCTIONS) return void (this.isPartial = true)
     const { file = '', scopes } = this.scopes.closureOf(code)

@@ -45,6 +45,7 @@ const SHARED: [what: string, name: string, create: () => Work][] = [
   ['a field of a function', 'next', () => { function next(): number { return ++next.last } next.last = 0; return next }],
   ['a bound method', 'push', () => { const list: number[] = [], push = list.push.bind(list); return (n) => push(n) }],
   ['a proxy', 'state', () => { const state = new Proxy({ count: 0 }, {}); return () => ++state.count }],
+  ['the implementation of a spy', 'last', () => { let last = 0; return vi.fn(() => ++last) }],
   ['bytes', 'bytes', () => { const bytes = new Uint8Array(1); return () => ++bytes[0] }],
   ['a Date', 'clock', () => { const clock = new Date(0); return () => clock.setTime(clock.getTime() + 1) }],
   ['a field with a symbol', 'box', () => { const key = Symbol('count'), box = { [key]: 0 }; return () => ++box[key] }],
@@ -87,6 +88,19 @@ describe('the test for shared state', () => {
     }
     expect(await judge(work)).toEqual({})
     expect([squares.size, names]).toEqual([3, { a: 'one', b: 'two' }])
+  })
+
+  it('allows a cache that overrides the methods of Map', async () => {
+    class Cache extends Map<number, number> {
+      readonly order: number[] = []
+      override set(key: number, value: number): this {
+        if (this.order.push(key) > 2) this.delete(this.order.shift()!)
+        return super.set(key, value)
+      }
+    }
+    const cache = new Cache()
+    expect(await judge((n) => cache.get(n) ?? cache.set(n, n * n).get(n))).toEqual({})
+    expect([...cache.keys()]).toEqual(cache.order)
   })
 
   it('allows a variable that servers set for a check', async () => {
