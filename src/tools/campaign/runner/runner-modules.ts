@@ -44,7 +44,7 @@ export async function createMockFinder({ runner }: CurrentTest): Promise<MockFin
       ? hasVitestMock
       : runner === 'jest'
         ? (imported) => hasJestMock((runtime ??= findJestRuntime(imported.from)!), imported)
-        : hasNodeMock
+        : await createNodeMockFinder()
   const known = new Map<string, boolean>()
   return (imported) => {
     const key = [imported.from, imported.id, imported.file].join('\0')
@@ -69,12 +69,23 @@ export async function isExternalToVitest(file: string): Promise<boolean> {
   return Boolean((await rpc.fetch(file, undefined, 'ssr')).externalize)
 }
 
-const hasNodeMock: MockFinder = ({ from, id, file, listEntryPoints }) => {
-  // With a loader, each query is a call to another thread. So skip the many imports among the files of one package.
-  if (isOfPackage(from) && id.startsWith('.')) return false
-  return [file, ...(listEntryPoints?.() ?? [])].some((one) =>
-    import.meta.resolve(isBuiltin(one) ? one : pathToFileURL(one).href).includes('node-test-mock'),
-  )
+/** Returns `import.meta.resolve`. The CommonJS build has no `import.meta`, and would turn a plain `import()` into `require`. */
+async function loadResolver(): Promise<(specifier: string) => string> {
+  // oxlint-disable-next-line no-implied-eval -- the text is constant
+  const load = new Function('url', 'return import(url)') as (url: string) => Promise<{ default: never }>
+  return (await load('data:text/javascript,export default import.meta.resolve')).default
+}
+
+async function createNodeMockFinder(): Promise<MockFinder> {
+  // Node has mocks of modules only with this option.
+  if (![...process.execArgv, process.env.NODE_OPTIONS].join().includes('test-module-mocks')) return () => false
+  const resolve = await loadResolver()
+  return ({ from, id, file, listEntryPoints }) =>
+    // With a loader, each query is a call to another thread. So skip the many imports among the files of one package.
+    !(isOfPackage(from) && id.startsWith('.')) &&
+    [file, ...(listEntryPoints?.() ?? [])].some((one) =>
+      resolve(isBuiltin(one) ? one : pathToFileURL(one).href).includes('node-test-mock'),
+    )
 }
 
 function hasJestMock(runtime: JestRuntime, { from, id }: Import): boolean {
