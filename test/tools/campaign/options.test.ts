@@ -5,7 +5,7 @@ import { judgeCampaign } from 'seedbed/campaign'
 import { holds, planFor } from 'seedbed/fast-check'
 import { campaign, compare, hunt, seedRunner } from 'seedbed/search'
 import { assertPasses } from 'seedbed/test'
-import { readSimTest } from '../../../src/tools/load/sim-test-call.js'
+import { readSimTest } from '../../../src/tools/vitest/sim-test-call.js'
 import { applySeedEnvVariables } from '../../../src/tools/test/env-variables.js'
 import { matchers } from '../../../src/tools/vitest/matchers.js'
 

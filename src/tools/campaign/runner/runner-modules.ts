@@ -78,7 +78,8 @@ async function loadResolver(): Promise<(specifier: string) => string> {
 
 async function createNodeMockFinder(): Promise<MockFinder> {
   // Node has mocks of modules only with this option.
-  if (![...process.execArgv, process.env.NODE_OPTIONS].join().includes('test-module-mocks')) return () => false
+  if (![...process.execArgv, process.env.NODE_OPTIONS].join().includes('test-module-mocks'))
+    return () => false
   const resolve = await loadResolver()
   return ({ from, id, file, listEntryPoints }) =>
     // With a loader, each query is a call to another thread. So skip the many imports among the files of one package.
