@@ -38,6 +38,8 @@ const modulesOf = {
     scenario: ['input', 'kernel', 'network', 'faults', 'history', 'check'],
     // One seed: its plan, its run, its result.
     run: ['input', 'kernel', 'network', 'storage', 'faults', 'trace', 'history', 'check', 'scenario'],
+    // Keeps the values of secret variables out of output and stored files.
+    secrets: ['input'],
     // Many seeds.
     search: [
       'input',
@@ -49,6 +51,7 @@ const modulesOf = {
       'check',
       'scenario',
       'run',
+      'secrets',
       'explore',
     ],
     // Every state of a small model.
@@ -68,21 +71,22 @@ const modulesOf = {
       'scenario',
       'run',
       'search',
+      'secrets',
     ],
-    'fast-check': ['input', 'kernel', 'faults', 'scenario', 'run', 'search'],
+    'fast-check': ['input', 'kernel', 'faults', 'scenario', 'run', 'search', 'secrets'],
     // Exercises for courses.
-    lab: ['input', 'kernel', 'network', 'faults', 'check', 'scenario', 'run', 'search'],
+    lab: ['input', 'kernel', 'network', 'faults', 'check', 'scenario', 'run', 'search', 'secrets'],
     // Reads and writes the files of users.
-    files: ['input', 'search', 'system', 'report'],
+    files: ['input', 'search', 'secrets', 'system', 'report'],
     // Loads the modules of users.
     load: ['input', 'scenario', 'run', 'system', 'report', 'files'],
     // Runs a campaign and gives its verdict. The command and the adapters display it.
     campaign: [
       ...['input', 'kernel', 'faults', 'trace', 'history', 'check', 'scenario', 'run', 'search'],
-      ...['system', 'report', 'files', 'load'],
+      ...['secrets', 'system', 'report', 'files', 'load'],
     ],
-    test: ['input', 'kernel', 'scenario', 'run', 'search', 'system', 'report', 'files', 'load', 'campaign'],
-    vitest: ['input', 'scenario', 'run', 'files', 'load', 'campaign', 'test'],
+    test: ['input', 'kernel', 'scenario', 'run', 'search', 'secrets', 'system', 'report', 'files', 'load', 'campaign'],
+    vitest: ['input', 'scenario', 'run', 'secrets', 'files', 'load', 'campaign', 'test'],
     // A process on real sockets and files.
     real: ['input', 'kernel'],
     cli: null,
@@ -93,7 +97,7 @@ const modulesOf = {
     // The parts that all programs share: files, sockets, timers, and the interface of a runtime.
     machine: ['input', 'kernel', 'check', 'system', 'hosting/runs'],
     // The two runtimes. Neither knows the other.
-    node: ['input', 'kernel', 'trace', 'check', 'http2', 'machine', 'system', 'hosting/runs'],
+    node: ['input', 'kernel', 'trace', 'check', 'secrets', 'http2', 'machine', 'system', 'hosting/runs'],
     go: ['input', 'kernel', 'faults', 'check', 'machine', 'system'],
     // Programs as the servers and clients of a scenario.
     programs: [
@@ -103,6 +107,7 @@ const modulesOf = {
       'history',
       'check',
       'scenario',
+      'secrets',
       'machine',
       'node',
       'go',
@@ -110,7 +115,7 @@ const modulesOf = {
       'hosting/runs',
     ],
     // Members of clusters, their transport, storage and clients.
-    cluster: ['input', 'kernel', 'check', 'scenario', 'machine', 'node', 'go', 'programs', 'system'],
+    cluster: ['input', 'kernel', 'check', 'scenario', 'secrets', 'machine', 'node', 'go', 'programs', 'system'],
     // The copies of a scenario's modules for the test for shared state.
     copies: ['kernel', 'search', 'system', 'load', 'campaign', 'node'],
     // Programs that speak Maelstrom's protocol, and its workloads.
@@ -158,7 +163,7 @@ const modulesOf = {
       'scenario',
       'run',
     ],
-    'hosting/report': ['input', 'trace', 'check', 'run', 'report', 'server'],
+    'hosting/report': ['input', 'trace', 'check', 'run', 'secrets', 'report', 'server'],
     'hosting/campaign': [
       ...['kernel', 'faults', 'trace', 'history', 'check', 'search', 'system', 'report', 'campaign'],
       ...['hosting/runs', 'hosting/report'],
@@ -169,7 +174,7 @@ const modulesOf = {
     // Reads OpenAPI documents, Postman collections and .http files, and makes requests from them.
     requests: ['input', 'server'],
     // Reads a project, and writes a scenario for it.
-    init: ['input', 'check', 'requests', 'hosting/runs'],
+    init: ['input', 'check', 'secrets', 'requests', 'hosting/runs'],
     // Finds races in services without a check.
     races: [
       'input',
@@ -180,6 +185,7 @@ const modulesOf = {
       'scenario',
       'run',
       'search',
+      'secrets',
       'machine',
       'programs',
       'node',
@@ -205,6 +211,8 @@ const loaders = [
   // Failures, plans and names of strategies.
   '^src/runs/search/(failure|replay|shrink/shrink)\\.ts$',
   '^src/runs/run/(run|live/create-sim|strategies/named)\\.ts$',
+  // References to secrets.
+  '^src/runs/secrets/references\\.ts$',
   // Journals, links, and what real nodes read.
   '^src/tools/(cli/run/journal|report/picture/link|real/(journal-format|frames|start-node))\\.ts$',
 ]
@@ -230,6 +238,7 @@ const shared = [
   // Ready factories report invalid input like the core, and state their requirements to it.
   '^src/engine/input/',
   '^src/runs/scenario/factory-traits\\.ts$',
+  '^src/runs/secrets/warn\\.ts$',
   // Checks read the traits of faults.
   '^src/engine/faults/fault\\.ts$',
 ]

@@ -1,7 +1,7 @@
 // A setup file that forgets the former values of variables after each test file. The filter keeps concealing them, and files share a process.
 import { afterAll } from 'vitest'
 import { shareAcrossCopies } from '../src/engine/input/copies.js'
-import { readEnvironment } from '../src/engine/input/secrets/variables.js'
+import { readEnvironment } from '../src/runs/secrets/variables.js'
 
 afterAll(() => {
   readEnvironment()

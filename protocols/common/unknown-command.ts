@@ -1,7 +1,7 @@
 /** Reports commands that a ready server or state machine does not know. */
 import { Refusal, RemoteError } from 'seedbed'
 import { UNKNOWN_COMMAND } from '../../src/engine/input/unknown-command.js'
-import { warnOnce } from '../../src/engine/input/warn-once.js'
+import { warnOnce } from '../../src/runs/secrets/warn.js'
 import { appendWarningCode } from '../../src/engine/input/warn.js'
 import { unsupportedOperation } from './operations.js'
 

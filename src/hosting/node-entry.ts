@@ -1,6 +1,6 @@
 /** The entry `seedbed/node`: programs in Node and Go, and those for Maelstrom. */
 export { answersEveryRequest, answersWithoutErrors, staysUp } from './programs/checks.js'
-export { withVariables } from '../engine/input/secrets/references.js'
+export { withVariables } from '../runs/secrets/references.js'
 export { client, type ClientOptions, type ClientSite } from './programs/client.js'
 export { cluster, type ClusterOptions } from './cluster/cluster.js'
 export type { ClusterMember } from './cluster/cluster-member.js'

@@ -22,7 +22,7 @@ export function formatFrameLocation({ path, line }: StackFrame): string {
 }
 
 /** Converts a stack frame's file URL or path to a path with forward slashes, without the query string that Vite appends. */
-export function normalizeModulePath(name: string): string {
+function normalizeModulePath(name: string): string {
   if (!name.startsWith('file://'))
     return name
       .replace(/^\/(?=[A-Z]:)/, '')

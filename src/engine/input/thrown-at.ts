@@ -116,7 +116,7 @@ export function appendLocation(sentence: string, at: Pick<ThrowLocation, 'place'
   return at === undefined ? sentence : sentence.replace(/:?$/m, (end) => ` at ${at.place}${end}`)
 }
 
-export function isInSeedbedFolder(path: string, folders: readonly string[]): boolean {
+function isInSeedbedFolder(path: string, folders: readonly string[]): boolean {
   return PACKAGE_ROOT !== undefined && folders.some((folder) => path.startsWith(`${PACKAGE_ROOT}${folder}/`))
 }
 

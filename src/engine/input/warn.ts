@@ -1,13 +1,10 @@
-import { concealSecrets } from './secrets/conceal.js'
+import { shareAcrossCopies } from './copies.js'
 
-/** Prints a warning to the console, in Node or a browser. Use it only if there is no result object to add the warning to. */
-export const warn = (sentence: string): void => printWarning(`seedbed: ${sentence}`)
+/** `isPrinting` is set while seedbed prints a warning of its own, which a run must not drop as console output. */
+export const warningState = shareAcrossCopies('warning-state', { isPrinting: false })
 
-/** Prints a whole warning to the console, without secrets. */
-export function printWarning(text: string): void {
-  const host = globalThis as { readonly console?: { warn(text: string): void } }
-  host.console?.warn(concealSecrets(text))
-}
+/** Returns whether the current console call comes from `warnOnce`. */
+export const isPrintingWarning = (): boolean => warningState.isPrinting
 
 /** Appends a warning's stable id, such as `[single-thread]`, which users can look up in docs/reference/warnings.md. */
 export const appendWarningCode = (code: string, message: string): string => `${message} [${code}]`

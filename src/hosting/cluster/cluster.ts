@@ -19,7 +19,7 @@ import { addWorkerImport, logImports } from '../node/member-modules/import-log.j
 import { measureLoading } from '../node/member-modules/load-times.js'
 import { type ReplaceOption, validateReplace } from '../node/graph/replacements.js'
 import { onMachine } from '../../tools/system/paths.js'
-import { declareVariables, SCENARIO } from '../../engine/input/secrets/variables.js'
+import { declareVariables, SCENARIO } from '../../runs/secrets/variables.js'
 import { rejectUnknownOptions } from '../programs/unknown-options.js'
 
 interface MemberAddress {

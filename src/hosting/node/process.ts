@@ -10,7 +10,7 @@ import { refusing, unreviewedOf } from './stand-ins/unreviewed.js'
 import { isNameable } from '../../engine/kernel/guard/test-globals.js'
 import { valueOnMachine } from '../../tools/system/paths.js'
 import { LINUX } from '../machine/linux.js'
-import { declareVariable } from '../../engine/input/secrets/variables.js'
+import { declareVariable } from '../../runs/secrets/variables.js'
 
 /** The values from which the `process` of a program is made. */
 interface ProcessOptions {

@@ -11,7 +11,7 @@ import type { ProgramOptions } from '../machine/options.js'
 import type { Running } from '../machine/program.js'
 import { validateReplace } from '../node/graph/replacements.js'
 import { inNode } from '../node/runtime.js'
-import { declareVariables, SCENARIO } from '../../engine/input/secrets/variables.js'
+import { declareVariables, SCENARIO } from '../../runs/secrets/variables.js'
 
 export const optionsOfPrograms: Record<keyof ProgramOptions, true> = {
   args: true,

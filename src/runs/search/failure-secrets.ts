@@ -1,6 +1,6 @@
 /** Keeps the values of secret variables out of stored failures. */
 import { shareAcrossCopies } from '../../engine/input/index.js'
-import { type Concealed, concealRecord, revealRecord } from '../../engine/input/secrets/references.js'
+import { type Concealed, concealRecord, revealRecord } from '../secrets/references.js'
 
 type RunInput = { readonly parameters: object; readonly plan: object }
 type FailureData = Concealed<
@@ -25,7 +25,7 @@ export const concealFailure = <T extends FailureData>(failure: T): T =>
 /**
  * Returns a stored failure with the current values of its variables. Load its scenario first, which may read them from files.
  *
- * @throws InputError naming a variable that is not set
+ * @throws InputError naming a variable that the plan or the parameters need, and that is not set
  */
 export function revealFailure<T extends FailureData>(stored: T): T {
   const { variables, ...failure } = stored
@@ -42,4 +42,11 @@ export function getConcealedInput<T extends Concealed<RunInput>>(failure: T): T 
   if (storedForms.has(plan) && storedForms.has(parameters))
     return { ...failure, parameters: storedForms.get(parameters), plan: storedForms.get(plan) }
   return { ...failure, ...concealRecord({ parameters, plan }) }
+}
+
+/** Returns the variables that a replay needs. The others occur only in messages. */
+export function listNeededVariables(failure: Concealed<RunInput>): string[] {
+  const { parameters, plan, variables = {} } = getConcealedInput(failure)
+  const input = JSON.stringify([parameters, plan], (_, value: unknown) => (typeof value === 'bigint' ? 0 : value))
+  return Object.keys(variables).filter((id) => input.includes(`\${${id}}`) || input.includes(`\${${id}|`))
 }

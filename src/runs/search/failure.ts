@@ -167,7 +167,7 @@ function getMainViolation({ verdict, violations, undecided }: RunResult): Violat
 /**
  * Reads a failure from the text of its file, and the secrets to which it refers from their variables.
  *
- * @throws InputError naming the line, the field, what was found, and what is allowed, or a variable that is not set
+ * @throws InputError naming the line, the field, what was found, and what is allowed, or a variable that the plan needs and that is not set
  * @public
  */
 export const parseFailure = (text: string): Failure =>

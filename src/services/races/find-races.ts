@@ -12,7 +12,7 @@ import { Part } from './shard.js'
 import type { Survey } from './survey.js'
 import { withoutPrivate } from './trials/private-data.js'
 import { doubtsOf, verdictOf } from './verdict.js'
-import { keepPrivate } from '../../engine/input/secrets/conceal.js'
+import { keepPrivate } from '../../runs/secrets/conceal.js'
 
 /**
  * Finds races in the programs of a scenario, without a check: concurrent requests must end like some serial order of the same requests. The clients, faults and

@@ -6,7 +6,7 @@ import { run, type RunResult } from '../../runs/run/index.js'
 import { configure, type Parameters, type Scenario } from '../../runs/scenario/index.js'
 import type { Services } from '../../runs/scenario/services.js'
 import { failureOf } from '../../runs/search/index.js'
-import type { PrivateValue } from '../../engine/input/secrets/private-text.js'
+import type { PrivateValue } from '../../runs/secrets/private-text.js'
 import {
   type Inspect,
   REFERENCE,

@@ -1,7 +1,7 @@
 import type { Violation } from 'seedbed'
 import { toOneLine } from '../report/text/safe-text.js'
 import { removeAddedRequestsHint } from '../../runs/run/recovery-load.js'
-import { concealMessage } from '../../engine/input/secrets/conceal.js'
+import { concealMessage } from '../../runs/secrets/conceal.js'
 
 const MAX_HEADLINE_LENGTH = 400
 

@@ -10,7 +10,7 @@ import { regenerateInputs } from '../../runs/search/nearby/adapt-plan.js'
 import { isInputError } from '../files/bad-input.js'
 import type { Regression } from '../files/regressions.js'
 import type { ScenarioAndMutant } from './rerun-with-states.js'
-import { concealData } from '../../engine/input/secrets/conceal.js'
+import { concealData } from '../../runs/secrets/conceal.js'
 
 /**
  * Sample sizes for deciding whether a scenario still generates a fault kind or request shape (a trait). It is common if `least` of

@@ -9,7 +9,7 @@ import { sanitizeText } from '../report/text/safe-text.js'
 import { shareHeartbeat } from '../campaign/threads/heartbeat.js'
 import { supervision } from './supervised/supervision.js'
 import { filterOutput, makeOutputSynchronous } from './supervised/output-streams.js'
-import { concealMessage } from '../../engine/input/secrets/conceal.js'
+import { concealMessage } from '../../runs/secrets/conceal.js'
 
 // A supervised thread avoids top-level `await`. If it never settled, Node's warning would replace the supervisor's message.
 if (supervision === undefined) process.exitCode = await run()

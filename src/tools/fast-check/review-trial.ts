@@ -1,7 +1,7 @@
 /** Applies the rules of a campaign to the passing trials of a property. */
 import { appendWarningCode } from '../../engine/input/index.js'
 import { formatGap, type Gap, mergeGaps } from '../../engine/input/gap.js'
-import { warnOnce } from '../../engine/input/warn-once.js'
+import { warnOnce } from '../../runs/secrets/warn.js'
 import type { RunResult } from '../../runs/run/index.js'
 import type { Scenario } from '../../runs/scenario/index.js'
 import { type CampaignResult, ENOUGH_RUNS, PORTFOLIO_CYCLE_SEEDS } from '../../runs/search/campaign-result.js'

@@ -1,5 +1,5 @@
 /** Applies the rule that every run counts to the extra runs of a trial. */
-import { warnOnce } from '../../engine/input/warn-once.js'
+import { warnOnce } from '../../runs/secrets/warn.js'
 import { type RecordedRun, RunRecord, withRecord } from '../../runs/run/run-record.js'
 import { preventsCampaignPass, type RunResult } from '../../runs/run/run-result.js'
 import type { Scenario } from '../../runs/scenario/index.js'

@@ -17,8 +17,8 @@ import { withLock } from './lock.js'
 import { refused } from './bad-input.js'
 import { assertWritableFile, statOf, writeVerbatim } from './write-whole.js'
 import type { Reference } from './reference.js'
-import { ReferenceWriter, revealKnownSecrets } from '../../engine/input/secrets/references.js'
-import { concealRecorded } from '../../engine/input/secrets/conceal.js'
+import { ReferenceWriter, revealKnownSecrets } from '../../runs/secrets/references.js'
+import { concealRecorded } from '../../runs/secrets/conceal.js'
 import { asUnclearOwnerWarning } from './unclear-owner.js'
 
 export type { AcceptedOwner, AcceptingTest, Frequency }

@@ -1,4 +1,4 @@
-import { concealSecrets } from '../../engine/input/secrets/conceal.js'
+import { concealSecrets } from '../../runs/secrets/conceal.js'
 
 /**
  * Returns a path as an argument of a command that users can paste into a shell.

@@ -14,7 +14,7 @@ import {
 } from '../../runs/search/failing-test.js'
 import type { TestedFix } from '../../runs/search/nearby/search.js'
 import { createStoredViolationMatcher } from '../../runs/search/shrink/same-violation.js'
-import { getVariablesVersion } from '../../engine/input/secrets/variables.js'
+import { getVariablesVersion } from '../../runs/secrets/variables.js'
 import { withLock } from './lock.js'
 import { readWith } from './read-failure.js'
 import { followLinks } from '../system/follow-links.js'

@@ -12,7 +12,7 @@ import { dirname, resolve } from 'node:path'
 import { followLinks } from '../system/follow-links.js'
 import { replaceFile } from '../system/replace-file.js'
 import { InputError } from '../../engine/input/index.js'
-import { concealSecrets } from '../../engine/input/secrets/conceal.js'
+import { concealSecrets } from '../../runs/secrets/conceal.js'
 
 /** Returns the stats of a path, or undefined if it does not exist or cannot be accessed. */
 export function statOf(path: string): Stats | undefined {

@@ -1,4 +1,5 @@
-import { InputError, unknownWord, warn } from '../../engine/input/index.js'
+import { InputError, unknownWord } from '../../engine/input/index.js'
+import { printWarning } from '../../runs/secrets/warn.js'
 import type { ProcessFactory } from '../../engine/kernel/index.js'
 import { run, type RunOptions, type RunResult } from '../../runs/run/index.js'
 import type { Scenario } from '../../runs/scenario/index.js'
@@ -132,7 +133,7 @@ async function judgeRuns(
     for (const trial of trialsOf(first, server, index === 0 ? CRASH_POINTS : 0)) {
       const result = await run(trial.scenario, runOf(index))
       for (const doubt of result.doubts ?? []) {
-        if (!doubts.has(doubt)) warn(doubt)
+        if (!doubts.has(doubt)) printWarning(`seedbed: ${doubt}`)
         doubts.add(doubt)
       }
       for (const state of result.reached) reached.add(state)

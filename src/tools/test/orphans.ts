@@ -1,7 +1,7 @@
 /** Reports stored failures that no test runs. */
 import { existsSync } from 'node:fs'
 import { readRegressions, type Regression, regressionsFile } from '../files/regressions.js'
-import { printWarning } from '../../engine/input/warn.js'
+import { printWarning } from '../../runs/secrets/warn.js'
 import { asUnclearOwnerWarning } from '../files/unclear-owner.js'
 import { type Gap } from '../../engine/input/gap.js'
 import { type Scenario } from 'seedbed'

@@ -9,7 +9,7 @@ import { formatOutageProgress } from '../campaign/outage-progress.js'
 import { formatHeadline } from '../campaign/headline.js'
 import type { CampaignListener } from '../campaign/job.js'
 import type { TimeLimit } from './time-limit.js'
-import { concealSecrets } from '../../engine/input/secrets/conceal.js'
+import { concealSecrets } from '../../runs/secrets/conceal.js'
 
 const PROGRESS_INTERVAL_MS = 5000
 /** How often a running test prints its number of finished seeds. A typical passing test ends sooner, and so prints no progress. */

@@ -14,7 +14,7 @@ import { reportUnreachedLines } from './unreached-lines.js'
 import type { TestProgress } from './progress.js'
 import { escapeForRunner } from './safe-error.js'
 import { formatGap, mergeGaps } from '../../engine/input/gap.js'
-import { printWarning } from '../../engine/input/warn.js'
+import { printWarning } from '../../runs/secrets/warn.js'
 import { describeExcuses } from '../../runs/run/check-signals.js'
 
 /** Runs the stored failures, then the seeds, and then the search near each fix, which takes longest. @param lines - the test's option */

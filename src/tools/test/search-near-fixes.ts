@@ -18,7 +18,7 @@ import { isEnvFlagSet } from './env-variables.js'
 import type { TestProgress } from './progress.js'
 import { type FailedTestOutcome, reportRun, type TestContext } from './report-failure.js'
 import { describeStoredFailure, type RegressionToSearch } from './run-regressions.js'
-import { printWarning } from '../../engine/input/warn.js'
+import { printWarning } from '../../runs/secrets/warn.js'
 import { printStatus } from './status.js'
 
 interface FinishedCampaign {

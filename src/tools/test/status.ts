@@ -1,4 +1,4 @@
-import { concealSecrets } from '../../engine/input/secrets/conceal.js'
+import { concealSecrets } from '../../runs/secrets/conceal.js'
 import { escapeForRunner } from './safe-error.js'
 
 /** Prints a line about a test that asks for no change. */

@@ -13,7 +13,7 @@ import { TEST_OPTION_RULES } from '../test/options.js'
 import { examineOrphans } from '../test/orphans.js'
 import { readSimTest } from '../load/sim-test-call.js'
 import type { ParameterOverrides } from '../../runs/scenario/types.js'
-import { printWarning } from '../../engine/input/warn.js'
+import { printWarning } from '../../runs/secrets/warn.js'
 import { type Gap } from '../../engine/input/gap.js'
 
 /** Options of `simTest`. @public */

@@ -1,4 +1,4 @@
-import { isPrintingWarning } from '../../input/warn-once.js'
+import { isPrintingWarning } from '../../input/warn.js'
 import { formatValue } from '../../input/input-error.js'
 import { actingHost, actingTurn } from '../active-turn.js'
 import { formatConsoleLine } from './console-line.js'

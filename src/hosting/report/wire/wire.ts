@@ -17,7 +17,7 @@ import { bufferOf, checked, damagedText, describeWrite, joined, notDecoded } fro
 import { findPauses, splitAtPauses } from './http-parts.js'
 import { MessageTexts } from './message-texts.js'
 import { isSegment, type Segment } from './segment.js'
-import { concealPart } from '../../../engine/input/secrets/conceal.js'
+import { concealPart } from '../../../runs/secrets/conceal.js'
 
 /** The data that is sent in one direction of a connection. */
 interface Stream {

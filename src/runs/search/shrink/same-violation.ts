@@ -62,11 +62,11 @@ function removeId(token: string): string {
     .join(' ')
 }
 
-/** Returns the words of a message in the singular, without quoted text, numbers and ids. */
+/** Returns the words of a message in the singular, without quoted text, references to secrets, numbers and ids. */
 function extractWords(text: string): readonly string[] {
   const words =
     text
-      .replace(/"[^"]*"/g, '')
+      .replace(/"[^"]*"|\$\{[^{}]*\}/g, '')
       .replace(/[\w-]+/g, removeId)
       .match(/\p{L}{3,}/gu) ?? []
   const significant = words.map((word) => word.toLowerCase()).filter((word) => !STOP_WORDS.includes(word))

@@ -14,7 +14,7 @@ import { selectTests } from './select-tests.js'
 import { type CampaignOptions, type GoTest, type Outcome, TestCampaign } from './test-campaign.js'
 import { packageLine, testJson, testsJunit, testText, verdictOf, worstOf } from './test-output.js'
 import { rejectConflictingShrinkOptions } from '../../../tools/cli/campaign-options.js'
-import { COMMAND_LINE, declareVariables } from '../../../engine/input/secrets/variables.js'
+import { COMMAND_LINE, declareVariables } from '../../../runs/secrets/variables.js'
 
 /** The options of `seedbed go test`. Times are in ms. */
 export interface GoTestArguments

@@ -27,7 +27,7 @@ import { createCampaignContext } from '../../../tools/cli/run/examination.js'
 import { prepareRunJob } from '../../../tools/cli/run/prepare.js'
 import { type Draft, guessedVisits, tried } from './tried.js'
 import { flowOf, labelled, verdictOn } from './verdict.js'
-import { concealRecorded } from '../../../engine/input/secrets/conceal.js'
+import { concealRecorded } from '../../../runs/secrets/conceal.js'
 
 /** The options of `seedbed init`. */
 export interface InitArguments {

@@ -13,7 +13,7 @@ import { prepareRunJob } from '../../../tools/cli/run/prepare.js'
 import { companionsIn } from './companions.js'
 import { type CampaignSettings, pickSettings } from '../../../tools/campaign/declared-options.js'
 import { rejectConflictingShrinkOptions } from '../../../tools/cli/campaign-options.js'
-import { COMMAND_LINE, declareVariables } from '../../../engine/input/secrets/variables.js'
+import { COMMAND_LINE, declareVariables } from '../../../runs/secrets/variables.js'
 
 /** The time during which faults strike after the programs have started, s. */
 export const DURATION = 10

@@ -6,7 +6,7 @@ import type { LinkedRequest, RaceFinding, RaceOutcome } from '../result.js'
 import { isRequest } from '../trials/http.js'
 import { compared } from './compared.js'
 import { ORIGIN } from './parts.js'
-import { concealRecord } from '../../../engine/input/secrets/references.js'
+import { concealRecord } from '../../../runs/secrets/references.js'
 
 /** The text of race-program.mjs. scripts/race-program.ts puts it here. */
 declare const RACE_PROGRAM: string

@@ -1,5 +1,5 @@
 /** Replaces private values in plain data, such as requests and findings. */
-import { PrivateText, type PrivateValue, type Redactor } from '../../../engine/input/secrets/private-text.js'
+import { PrivateText, type PrivateValue, type Redactor } from '../../../runs/secrets/private-text.js'
 import { type HttpRequest, withValues } from '../../requests/index.js'
 import { isEdit } from './edits.js'
 

@@ -1,6 +1,6 @@
 import { InputError } from '../../../engine/input/index.js'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
-import { PrivateText, type PrivateValue } from '../../../engine/input/secrets/private-text.js'
+import { PrivateText, type PrivateValue } from '../../../runs/secrets/private-text.js'
 import {
   type HttpRequest,
   type RecordedValues,
@@ -9,7 +9,7 @@ import {
   withValues,
 } from '../../requests/index.js'
 import { mapTexts, withoutPrivate } from './private-data.js'
-import { keepPrivate } from '../../../engine/input/secrets/conceal.js'
+import { keepPrivate } from '../../../runs/secrets/conceal.js'
 
 /**
  * The values of recordings that no output may show. Passwords and tokens are placeholders until a request is sent. Other private values are real

@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import { deserialize, serialize } from 'node:v8'
-import type { Variable } from '../../../engine/input/secrets/variables.js'
+import type { Variable } from '../../../runs/secrets/variables.js'
 import type { ResolvedImport } from '../../../engine/kernel/member-state.js'
 import type { WorkerSnapshot } from '../loader-mismatch.js'
 import type { AnnotatedRunSummary, SeedsTask } from '../runs.js'

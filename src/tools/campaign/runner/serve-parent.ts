@@ -1,6 +1,6 @@
 /** The part of a worker that runs inside its test. It only runs seeds: the parent judges, shrinks and stores. */
 import { connect } from 'node:net'
-import { getVariablesVersion, listDeclaredVariables } from '../../../engine/input/secrets/variables.js'
+import { getVariablesVersion, listDeclaredVariables } from '../../../runs/secrets/variables.js'
 import { getClusterMetadata, type ResolvedImport } from '../../../engine/kernel/member-state.js'
 import { preventsCampaignPass } from '../../../runs/run/run-result.js'
 import { takeWorkerSnapshot } from '../loader-mismatch.js'

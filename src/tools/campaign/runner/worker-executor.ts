@@ -1,7 +1,7 @@
 /** Runs the seeds of a test in its own thread and in workers. Only passing runs come from workers, so a failure does not depend on them. */
 import { performance } from 'node:perf_hooks'
 import { appendWarningCode } from '../../../engine/input/index.js'
-import { declareVariable } from '../../../engine/input/secrets/variables.js'
+import { declareVariable } from '../../../runs/secrets/variables.js'
 import { getClusterMetadata } from '../../../engine/kernel/member-state.js'
 import { mayFollowOtherTests } from '../current-test.js'
 import type { Executor, RunSeeds } from '../executor.js'

@@ -12,7 +12,7 @@ import {
   getVariablesVersion,
   listDeclaredVariables,
   type Variable,
-} from '../../../engine/input/secrets/variables.js'
+} from '../../../runs/secrets/variables.js'
 
 /** A function that a worker thread offers. It may send progress messages through `onNews`. */
 type WorkerTask = (task: never, onNews: (news: unknown) => void, signal: Signal) => Promise<unknown>

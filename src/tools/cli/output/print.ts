@@ -1,7 +1,7 @@
 import pc from 'picocolors'
 import { Progress } from './progress.js'
 import { sanitizeText } from '../../report/text/safe-text.js'
-import { concealJson } from '../../../engine/input/secrets/conceal.js'
+import { concealJson } from '../../../runs/secrets/conceal.js'
 
 const usesColour = pc.isColorSupported && (process.stdout.isTTY || 'FORCE_COLOR' in process.env)
 

@@ -9,7 +9,7 @@ import { readOverdueMs, withSeedWatchdog } from '../threads/watch.js'
 import { compressResult, mapPlan, type QueueJob } from './jobs.js'
 import { type QueuedCampaign, resolveSubject } from './order.js'
 import type { QueueStore } from './queue-store.js'
-import { revealRecord } from '../../../engine/input/secrets/references.js'
+import { revealRecord } from '../../../runs/secrets/references.js'
 import { decodeRequests } from '../../../runs/search/stored-requests.js'
 
 /** A job fails when this many workers have died with it, because it is then the likely cause. */

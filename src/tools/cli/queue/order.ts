@@ -13,7 +13,7 @@ import {
 } from '../../load/file-states.js'
 import type { Subject } from '../../load/subject.js'
 import { startThreads } from '../threads/pool.js'
-import { concealRecord, revealRecord } from '../../../engine/input/secrets/references.js'
+import { concealRecord, revealRecord } from '../../../runs/secrets/references.js'
 
 /** A run that each worker must repeat with the same files and the same result. */
 export interface ReferenceRun {

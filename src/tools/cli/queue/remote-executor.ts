@@ -9,7 +9,7 @@ import { WorkerFileAudit } from './audit.js'
 import { listBatchesFrom, findBatch, getJobId, decompressResult, mapPlan, type QueueJob } from './jobs.js'
 import type { QueuedCampaign } from './order.js'
 import type { QueueStore } from './queue-store.js'
-import { concealRecord } from '../../../engine/input/secrets/references.js'
+import { concealRecord } from '../../../runs/secrets/references.js'
 import { encodeRequests } from '../../../runs/search/stored-requests.js'
 
 const POLL_MS = 200

@@ -23,7 +23,7 @@ import { saveInterimResult } from '../supervised/known.js'
 import { watchThisThread } from '../threads/watch.js'
 import { Breakpoint, isDebugged } from './breakpoint.js'
 import { replayToJson, mayDifferByVersion, printReplay } from './describe-replay.js'
-import { concealMessage } from '../../../engine/input/secrets/conceal.js'
+import { concealMessage } from '../../../runs/secrets/conceal.js'
 
 /** Runs a failure again and compares the result with the stored one. */
 export async function replayFailure(

@@ -10,7 +10,7 @@ import { version } from '../../system/own-package.js'
 import type { RunJob } from './prepare.js'
 import { upgradeJournal } from '../../../stored/journal.js'
 import { getCurrentName } from '../../../stored/strategy-names.js'
-import { concealRecord, revealRecord } from '../../../engine/input/secrets/references.js'
+import { concealRecord, revealRecord } from '../../../runs/secrets/references.js'
 import { refused } from '../../files/bad-input.js'
 import { decodeRequests, encodeRequests } from '../../../runs/search/stored-requests.js'
 

@@ -3,7 +3,7 @@ import type { RunResult } from 'seedbed'
 import { historyLines, type Operation } from 'seedbed/history'
 import { tryWrite } from '../files/unwritten.js'
 import { writeVerbatim } from '../../files/write-whole.js'
-import { concealJson, concealSecrets } from '../../../engine/input/secrets/conceal.js'
+import { concealJson, concealSecrets } from '../../../runs/secrets/conceal.js'
 
 /**
  * Writes the operations of the clients in one run, as JSON if the file name ends in `.json`, else as EDN.

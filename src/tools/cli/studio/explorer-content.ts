@@ -14,7 +14,7 @@ import type { ScenarioOrigin } from '../../report/picture/link.js'
 import { loadFailure } from '../files/loaded.js'
 import { findModuleOfTest } from '../runner/through-runner.js'
 import { collectSourceFiles } from './source-files.js'
-import { concealFailure } from '../../../runs/search/failure-secrets.js'
+import { listNeededVariables, revealFailure } from '../../../runs/search/failure-secrets.js'
 
 export interface ExplorerContent {
   /** The text of a failure file. */
@@ -53,7 +53,7 @@ export async function loadFailureContent(file: string): Promise<ExplorerContent>
   const { failure, reference } = stored
   if ((reference.program ?? reference.goPackage ?? reference.isRaces) !== undefined)
     throw createRejection(stored, 'the studio cannot run programs')
-  const secrets = Object.keys(concealFailure(failure).variables ?? {})
+  const secrets = listNeededVariables(failure)
   if (secrets.length > 0)
     throw createRejection(stored, `a page must not contain the value of the variable ${secrets[0]}`)
   if (failure.mutant !== undefined && (await mutantNamed(failure.mutant)) === undefined)
@@ -79,7 +79,7 @@ async function askTest(stored: StoredFailure): Promise<Reference> {
     throw reject(`${module}. It needs a scenario that the test imports unchanged from a module without tests`)
   if (run === undefined) throw reject('the plan no longer fits its scenario')
   const { scenario, mutant } = await loadFailure({ ...stored, reference: module })
-  const { digest, verdict } = (await replay(stored.failure, scenario, mutant)).result
+  const { digest, verdict } = (await replay(revealFailure(stored.failure), scenario, mutant)).result
   if (digest !== run.digest || verdict !== run.verdict)
     throw reject('its scenario runs differently without the test runner, as with mocks or aliases')
   return module

@@ -2,7 +2,7 @@ import { writeSync } from 'node:fs'
 import { isatty } from 'node:tty'
 import { Exit } from '../exit-code.js'
 import { supervision } from './supervision.js'
-import { concealMessage, concealSecrets } from '../../../engine/input/secrets/conceal.js'
+import { concealMessage, concealSecrets } from '../../../runs/secrets/conceal.js'
 
 type WriteCallback = (error?: Error | null) => void
 

@@ -16,7 +16,7 @@ import { createInstanceMarker } from './message-label.js'
 import { type FigureOptions, getDefaultTitle } from './options.js'
 import { findRepetitions } from './repetitions.js'
 import { createScene, type FaultPayload, getLane, getLife, getSource, type Scene } from './scene.js'
-import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
+import { concealSecrets } from '../../../runs/secrets/conceal.js'
 
 /** A server without any step keeps its lane if there are at most this many servers, because it counts for a majority. */
 const MAX_IDLE_SERVERS = 7

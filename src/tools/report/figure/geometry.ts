@@ -1,7 +1,7 @@
 /** Measures texts and segments without a browser. */
 import { escapeUnprintable } from '../text/safe-text.js'
 import { measureWidth } from '../text/width.js'
-import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
+import { concealSecrets } from '../../../runs/secrets/conceal.js'
 
 export type Point = readonly [x: number, y: number]
 export type Segment = readonly [Point, Point]

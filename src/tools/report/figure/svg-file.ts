@@ -1,5 +1,5 @@
 /** Writes what all pictures have in common: the root element, the title and the caption. */
-import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
+import { concealSecrets } from '../../../runs/secrets/conceal.js'
 import { FONT_SIZE, LINE_HEIGHT, wrap } from './geometry.js'
 import { COLOUR, DARK_STYLE, escapeText, FIGURE_CLASS, LINE_WIDTH, tag, write } from './svg-elements.js'
 

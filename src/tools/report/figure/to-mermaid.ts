@@ -3,7 +3,7 @@ import { abbreviate, groupBy, toWellFormed } from '../values.js'
 import { buildFigure } from './build-figure.js'
 import type { Arrow, Row } from './figure.js'
 import type { FigureOptions } from './options.js'
-import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
+import { concealSecrets } from '../../../runs/secrets/conceal.js'
 import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 const MAX_VIOLATION_LENGTH = 200

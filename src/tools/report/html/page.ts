@@ -4,7 +4,7 @@ import { pictureStyle } from '../picture/style.js'
 import { viewsStyle } from '../views/style.js'
 import { escapeHtml } from './escape.js'
 import { formatInteger } from './numbers.js'
-import { concealJson, concealSecrets } from '../../../engine/input/secrets/conceal.js'
+import { concealJson, concealSecrets } from '../../../runs/secrets/conceal.js'
 
 export { formatCount } from '../../../engine/input/format-count.js'
 export { formatInteger, formatMs } from './numbers.js'

@@ -27,7 +27,7 @@ import type { DiagramData } from './story-data.js'
 import { explainForDiagram, findOpeningStep, listAllSteps, listUncutRows } from './story-steps.js'
 import { renderSuccessesCard } from './successes-card.js'
 import { renderViewsCard } from './views-card.js'
-import { concealData } from '../../../engine/input/secrets/conceal.js'
+import { concealData } from '../../../runs/secrets/conceal.js'
 import { assertRunResult } from '../../../runs/search/result-arguments.js'
 import { encodeRequests } from '../../../runs/search/stored-requests.js'
 

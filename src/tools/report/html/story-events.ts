@@ -13,7 +13,7 @@ import {
 } from '../operations.js'
 import type { Operation } from '../../../checks/history/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
-import { concealPart } from '../../../engine/input/secrets/conceal.js'
+import { concealPart } from '../../../runs/secrets/conceal.js'
 
 /** A note of a process, a start or a crash, at one time. */
 export interface Mark {

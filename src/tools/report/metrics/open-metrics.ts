@@ -7,7 +7,7 @@ import {
   type MetricSeries,
   toMicros,
 } from './metric-family.js'
-import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
+import { concealSecrets } from '../../../runs/secrets/conceal.js'
 import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 const suffixes = { counter: '_total', gauge: '', info: '_info' } as const

@@ -1,7 +1,7 @@
 import type { RunResult } from '../../../runs/run/index.js'
 import { countShownSteps, explainRun, type Explanation } from '../causes/explanation.js'
 import { formatStepTable } from './step-table.js'
-import { concealData } from '../../../engine/input/secrets/conceal.js'
+import { concealData } from '../../../runs/secrets/conceal.js'
 import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 /** Options of `decisiveLines`. @public */

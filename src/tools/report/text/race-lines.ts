@@ -1,7 +1,7 @@
 import type { RunResult } from '../../../runs/run/index.js'
 import { abbreviate } from '../values.js'
 import { findDatabaseRace, type DatabaseRace } from '../trace-reader.js'
-import { concealData } from '../../../engine/input/secrets/conceal.js'
+import { concealData } from '../../../runs/secrets/conceal.js'
 import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 /** The width of the column with the time. */

@@ -1,4 +1,4 @@
-import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
+import { concealSecrets } from '../../../runs/secrets/conceal.js'
 
 /** The maximum length of a line. */
 const MAX_LINE_LENGTH = 1_000

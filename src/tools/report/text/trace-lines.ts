@@ -17,7 +17,7 @@ import { createTimeFormatter } from './times.js'
 import { decodeTraffic, type DecodedTraffic } from '../trace-reader.js'
 import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 import { isZeroDelayTimer } from '../timer-names.js'
-import { concealData } from '../../../engine/input/secrets/conceal.js'
+import { concealData } from '../../../runs/secrets/conceal.js'
 
 /** The layout of the lines in one list. */
 interface Layout {

@@ -1,5 +1,5 @@
 import stringWidth from 'string-width'
-import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
+import { concealSecrets } from '../../../runs/secrets/conceal.js'
 
 /** Returns the number of columns that a text takes on a terminal. The library is slow, and plain ASCII does not need it. */
 export function measureWidth(text: string): number {

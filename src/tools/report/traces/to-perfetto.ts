@@ -8,7 +8,7 @@ import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
 import { buildOperationSpans } from './operation-spans.js'
 import { decodeTraffic } from '../trace-reader.js'
 import { toMicros } from '../metrics/metric-family.js'
-import { concealData } from '../../../engine/input/secrets/conceal.js'
+import { concealData } from '../../../runs/secrets/conceal.js'
 import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 /** An event in Chrome's trace format. @public */

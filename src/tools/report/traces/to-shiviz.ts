@@ -4,7 +4,7 @@ import { describeEvent, describeMessageEvent } from '../text/trace-lines.js'
 import { abbreviate, toWellFormed } from '../values.js'
 import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
 import { decodeTraffic } from '../trace-reader.js'
-import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
+import { concealSecrets } from '../../../runs/secrets/conceal.js'
 import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 /** Matches a line of the log. ShiViz requires the groups `host`, `clock` and `event`. */

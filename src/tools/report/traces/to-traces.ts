@@ -7,7 +7,7 @@ import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
 import { toUnixNanos } from '../metrics/metric-family.js'
 import { buildOperationSpans, type Span } from './operation-spans.js'
 import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
-import { concealData } from '../../../engine/input/secrets/conceal.js'
+import { concealData } from '../../../runs/secrets/conceal.js'
 import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 /**

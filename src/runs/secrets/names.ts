@@ -8,7 +8,13 @@ const SECRET_WORD =
   /(?:^|_)(?:pass|keys?|tokens|credentials|auth|dsn|webhook|sig|signature)(?:_|$)|secret|password|token_|apikey/
 /** The words that settings do not use, unlike `key`, `auth` and `cookie`. */
 const UNAMBIGUOUS_ENDING =
-  /(?:pass(?:wd|word|phrase)?|pwd?|secrets?|token|pin|authorization|(?:api|access|account|private|secret)_?key)$/
+  /(?:pass(?:wd|word|phrase)?|pwd?|secrets?|token|pin|authorization|(?:api|access|account|private|secret|signing|encryption|master)_?key)$/
+/** The last words of names that only resemble those of secrets, such as `CACHE_KEY` and `WEBHOOK_HEAD_REF`. */
+const PUBLIC_ENDING =
+  /(?:^|_)(?:(?:partition|sort|shard|routing|cache|idempotency|public|kms|step|group|plan|result)_key(?:_id)?|(?:token|auth|credentials)_(?:\w+_)?ur[li]|prefix|commit|sha|ref|branch)$/
+/** The last words of the names of texts that people write, such as commit messages. */
+const TEXT_ENDING =
+  /(?:message(?:_extended)?|msg|title|description|subject|comment|notes|(?:pr|issue|commit|comment)_body)$/
 
 const toSnakeCase = (name: string): string =>
   name
@@ -19,12 +25,17 @@ const toSnakeCase = (name: string): string =>
 /** Returns what the name of a variable or a field says about its value. */
 export function classifyName(name: string): 'secret' | 'private' | undefined {
   const words = toSnakeCase(name)
+  if (PUBLIC_ENDING.test(words)) return undefined
   return SECRET_ENDING.test(words) ? 'secret' : SECRET_WORD.test(words) ? 'private' : undefined
 }
 
 /** Returns whether a name belongs to secrets only, like `DB_PASSWORD` and unlike `PARTITION_KEY`. */
 export const isNameOfPassword = (name: string): boolean =>
   classifyName(name) === 'secret' && UNAMBIGUOUS_ENDING.test(toSnakeCase(name))
+
+/** Returns whether a variable holds a text that people write. Such a text may mention `token=…` or `Bearer …`. */
+export const isProse = (name: string, value: string): boolean =>
+  TEXT_ENDING.test(toSnakeCase(name)) || /^\p{Lu}\p{Ll}+ \p{Ll}+ (?!=)/u.test(value)
 
 const WORD =
   /^(?:\d{0,8}[a-z]{0,3}|(?:\p{Lu}?\p{Ll}{1,15}(?:\p{Lu}\p{Ll}{1,15}){0,4}|\p{Lu}{1,15})(?:\d{1,4}[a-z]?)?)$/u

@@ -1,6 +1,6 @@
 /** The variables whose values no output may show. */
-import { shareAcrossCopies } from '../copies.js'
-import { classifyVariable } from './classify.js'
+import { shareAcrossCopies } from '../../engine/input/copies.js'
+import { listSecretParts, type SecretPart } from './classify.js'
 
 /** The source of a variable that seedbed's own process has. */
 export const ENVIRONMENT = 'the environment'
@@ -17,41 +17,35 @@ export interface Variable {
   readonly source: string | undefined
 }
 
-interface Host {
-  readonly env: Readonly<Record<string, string | undefined>>
-  readonly versions?: Readonly<Record<string, string | undefined>>
-  cwd?(): string
-  getBuiltinModule?(name: string): unknown
-}
-
 /** Node's `process`, before a simulation replaces it. Only output and stored files depend on it, never a run. */
-export const host = Reflect.get(globalThis, 'process') as Host | undefined
-export const workingFolder = host?.cwd?.() ?? ''
+const host = Reflect.get(globalThis, 'process') as { readonly env: Environment; cwd?(): string } | undefined
+type Environment = Readonly<Record<string, string | undefined>>
+const workingFolder = host?.cwd?.() ?? ''
 
 /** A program may set a new secret in each run. */
 const MAX_VARIABLES_WITHOUT_SOURCE = 100
 
-/** The variables of this thread. It is a class, because the fingerprint of a thread covers plain objects, and threads may differ here. */
-class KnownVariables {
+/** The variables of this thread. */
+const state = shareAcrossCopies('secret-variables', {
   /** The environment, as it was last read. */
-  readonly environment = new Map<string, Variable>()
+  environment: new Map<string, Variable>(),
   /** The variables of the scenarios, including those that are no secrets here: they may have been when a failure was stored. */
-  readonly declared = new Map<string, Variable>()
-  readonly withoutSource = new Map<string, Variable>()
+  declared: new Map<string, Variable>(),
+  withoutSource: new Map<string, Variable>(),
   /** It grows with each change of these. */
-  version = 0
-}
-const state = shareAcrossCopies('secret-variables', new KnownVariables())
+  version: 0,
+})
 
-export const getSecrecy = ({ name, value, source }: Variable): ReturnType<typeof classifyVariable> =>
-  classifyVariable(name, value, ![ENVIRONMENT, SCENARIO, undefined].includes(source), workingFolder)
+/** Returns the secrets in the value of a variable. */
+export const listSecretsOf = ({ name, value, source }: Variable): SecretPart[] =>
+  listSecretParts(name, value, ![ENVIRONMENT, SCENARIO, undefined].includes(source), workingFolder)
 
 /** Conceals the value of a variable in all later output of this thread, if it is a secret. */
 export function declareVariable(variable: Variable): void {
   const { name, value, source } = variable
   const known = source === undefined ? state.withoutSource : state.declared
   const key = `${source}\n${name}\n${value}`
-  if (known.has(key) || (source === undefined && getSecrecy(variable) === undefined)) return
+  if (known.has(key) || (source === undefined && listSecretsOf(variable).length === 0)) return
   known.set(key, variable)
   if (source === undefined && known.size > MAX_VARIABLES_WITHOUT_SOURCE)
     known.delete(known.keys().next().value!)
@@ -71,7 +65,7 @@ export const listDeclaredVariables = (): Variable[] => [
 
 export const getVariablesVersion = (): number => state.version
 
-function copyEnvironment(): NonNullable<Host['env']> {
+function copyEnvironment(): Environment {
   try {
     return { ...host?.env }
   } catch (error) {

@@ -1,20 +1,18 @@
 /** The forms in which programs pass a secret on. They use no `Buffer`, so that they also work in a browser. */
-import { tryDecodeUri } from '../stack-frame.js'
+import { tryDecodeUri } from '../../engine/input/stack-frame.js'
 
 declare function btoa(bytes: string): string
 declare function atob(text: string): string
 
-export const toUrlComponent = (text: string): string => encodeURIComponent(text.replace(/\p{Cs}/gu, '\uFFFD'))
+const toUrlComponent = (text: string): string => encodeURIComponent(text.replace(/\p{Cs}/gu, '\uFFFD'))
 
 /** Returns the UTF-8 bytes of a text, one in each character. */
 export const toBytes = (text: string): string => unescape(toUrlComponent(text))
 
-export const toBase64 = (text: string): string => btoa(toBytes(text))
-
-/** Returns the bytes of a text in Base64, one in each character, or undefined if it is no Base64. */
+/** Returns the bytes of a text in either alphabet of Base64, one in each character, or undefined if it is no Base64. */
 export function fromBase64(text: string): string | undefined {
   try {
-    return atob(text)
+    return atob(text.replaceAll('-', '+').replaceAll('_', '/'))
   } catch {
     return undefined
   }
@@ -23,13 +21,6 @@ export function fromBase64(text: string): string | undefined {
 /** Returns the bytes of a text in hexadecimal, one in each character. */
 export const fromHex = (text: string): string =>
   unescape(text.replace(/..?/g, (byte) => (byte[1] ? `%${byte}` : '')))
-
-/** Returns the characters that Base64 always has for a text that begins `offset` bytes after a group of three. */
-const toInnerBase64 = (text: string, offset: number): string =>
-  toBase64(' '.repeat(offset) + text).slice(
-    Math.ceil((offset * 4) / 3),
-    Math.floor(((offset + toBytes(text).length) * 4) / 3),
-  )
 
 /** Returns the numbers of bytes that a text has, one in each character. */
 export const toNumbers = (bytes: string): number[] => Array.from(bytes, (byte) => byte.charCodeAt(0))
@@ -44,12 +35,6 @@ const toBase64Url = (base64: string): string => base64.replaceAll('+', '-').repl
 /** Returns the password of a URL, or an empty string. */
 export const getPassword = (url: string): string =>
   tryDecodeUri(/^[a-z][\w+.:-]*:\/\/[^\s/:@]*:([^\s/]+)@/i.exec(url)?.[1] ?? '')
-
-/** Returns the user and the password in the Base64 of HTTP's Basic authentication. */
-export function parseBasicCredentials(base64: string): { user: string; password: string } | undefined {
-  const [, user, password] = /^([\w.@-]*):([ -~]+)$/.exec(fromBase64(base64) ?? '') ?? []
-  return password === undefined ? undefined : { user, password }
-}
 
 export type Encoding = (text: string) => string
 
@@ -78,27 +63,9 @@ export const VARIANTS: Readonly<Record<string, Encoding>> = {
   utf16: (text) =>
     text.replace(/[^]/g, (unit) => String.fromCharCode(unit.charCodeAt(0) & 0xff, unit.charCodeAt(0) >> 8)),
   // A key is often the notation of bytes.
-  'from-base64': (text) => fromBase64(text.replaceAll('-', '+').replaceAll('_', '/')) ?? text,
+  'from-base64': (text) => fromBase64(text) ?? text,
   'from-hex': (text) => (/^[\da-f]+$/i.test(text) ? fromHex(text) : text),
 }
-
-/** Encodings that replace the whole text. Stored files contain their names. */
-export const RECODINGS: Readonly<Record<string, Encoding>> = {
-  ...Object.fromEntries([
-    ...Object.entries(BYTE_ENCODINGS).flatMap(([name, encode]): [string, Encoding][] => [
-      [name, (text) => encode(toBytes(text))],
-      [`latin1:${name}`, encode],
-    ]),
-    ...[0, 1, 2].flatMap((offset): [string, Encoding][] => [
-      [`base64.${offset}`, (text) => toInnerBase64(text, offset)],
-      [`base64url.${offset}`, (text) => toBase64Url(toInnerBase64(text, offset))],
-    ]),
-  ]),
-  ...VARIANTS,
-}
-
-/** Returns whether a text has bytes that are no characters. Such a text occurs only as it is, within decoded bytes. */
-export const isBinary = (text: string): boolean => /(?![\t\n\r])\p{Cc}/u.test(text)
 
 /** Encodings that replace special characters. Stored files contain their names. */
 export const ESCAPES: Readonly<Record<string, Encoding>> = {

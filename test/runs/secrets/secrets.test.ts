@@ -1,17 +1,14 @@
 // @module-tag long
 import * as fc from 'fast-check'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import assert from 'node:assert'
 import { inspect } from 'node:util'
-import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { classifyVariable } from '../../../src/engine/input/secrets/classify.js'
-import { concealJson, concealPart, concealSecrets } from '../../../src/engine/input/secrets/conceal.js'
-import { isOwnWord } from '../../../src/engine/input/secrets/own-words.js'
-import { concealRecord, revealRecord, withVariables } from '../../../src/engine/input/secrets/references.js'
-import { SecretFilter } from '../../../src/engine/input/secrets/secret-filter.js'
-import { declareVariables, ENVIRONMENT } from '../../../src/engine/input/secrets/variables.js'
+import { afterEach, describe, expect, it, vi } from 'vitest'
+import { listSecretParts } from '../../../src/runs/secrets/classify.js'
+import { concealData, concealJson, concealPart, concealSecrets } from '../../../src/runs/secrets/conceal.js'
+import { concealRecord, revealRecord, withVariables } from '../../../src/runs/secrets/references.js'
+import { SecretFilter } from '../../../src/runs/secrets/secret-filter.js'
+import { declareVariables, ENVIRONMENT } from '../../../src/runs/secrets/variables.js'
+import { CI_ENVIRONMENTS, DEPLOY_TOKEN, REQUESTS } from './ci-environments.js'
 
 afterEach(() => void vi.unstubAllEnvs())
 
@@ -48,8 +45,17 @@ describe('a variable', () => {
     ['REGION', 'us-east-1', true, undefined],
     ['NODE_ENV', 'development', true, undefined],
     ['SCHEDULE', '*/5 * * * *', true, undefined],
+    ['SIGNING_KEY', 'open_sesame', false, 'everywhere'],
+    ['PROJECT_KEY', 'open_sesame', false, 'labelled'],
+    ['CACHE_KEY', 'linux-91c4e7b2a05d48f3', false, undefined],
+    ['JWT_SECRET', 'test-secret', false, undefined],
+    ['ENCRYPTION_KEY', '0123456789abcdef0123456789abcdef', false, undefined],
+    ['BUILD_NAME', 'uploadToS3Bucket', false, undefined],
+    ['COMMIT_MESSAGE', 'token=expired7Token', false, undefined],
+    ['COMMIT_MESSAGE', `Revoke ${TOKEN}`, false, 'everywhere'],
+    ['MESSAGE_BROKER', 'host=mq password=Vq7kRm2x', false, 'everywhere'],
   ])('%s=%s (private: %s) is concealed: %s', (name, value, isPrivate, secrecy) => {
-    expect(classifyVariable(name, value, isPrivate, '/home/book-store')).toBe(secrecy)
+    expect(listSecretParts(name, value, isPrivate, '/home/book-store').at(0)?.secrecy).toBe(secrecy)
   })
 })
 
@@ -110,6 +116,10 @@ describe('the form of a value', () => {
     'node:20@sha256:91c4e7b2a05d48f3',
     'partitionKey=user_id;auth=SCRAM-SHA-256',
     'Fix the token: re-issue it',
+    'Accept the header Bearer testUser1Token',
+    'sk-412-retry-uploadToS3Bucket',
+    'registry.test/shop:3f9a1c2b7e@sha256:91c4e7b2a05d48f3',
+    'https://git.test/shop/commit/9fceb02d0ae598e95dc970b74767f19372d61af8',
     '{"key":"createdAt","token_uri":"https://oauth2.test/token"}',
   ])('%s has no credential', (value) => expect(filterOf(value).isEmpty).toBe(true))
 
@@ -120,38 +130,18 @@ describe('the form of a value', () => {
   })
 })
 
-describe('a value that the code has too', () => {
-  it.each([
-    ['SORT_KEY', 'user_id', "by('user_id'); process.env.PORT; const { HOST } = process.env", true],
-    ['SORT_KEY', 'region', "const SORT_KEY = 'region'; by(SORT_KEY)", true],
-    ['SORT_KEY', 'user_id', "by(['user', 'id'].join('_'))", true],
-    ['SORT_KEY', 'user_id', "by('user_id', process.env)", true],
-    ['PAGE_TOKEN', 'user_id', 'row.user_id', true],
-    ['SORT_KEY', 'user_id', "process.env.SORT_KEY ?? 'user_id'", false],
-    ['SORT_KEY', 'user_id', "config.get('SORT_KEY', 'user_id')", false],
-    ['SIGNING_KEY', 'open_sesame', 'open()', false],
-    ['SIGNING_KEY', 'open_door', 'open(door, process.env[name])', false],
-    ['DB_PASSWORD', 'open_door', 'open(door)', false],
-    ['DB_PASSWORD', 'open_door', 'open_door({ ...process.env })', false],
-    ['PGPASSWORD', 'open_door', 'open_door()', false],
-    ['SORT_KEY', 'id_7Kx93Lm2Vb', "by('id_7Kx93Lm2Vb')", false],
-  ])('%s=%s beside %s is its own: %s', (name, value, code, isOwn) => {
-    const loaded = { own: [code], packages: ['env.PGPASSWORD'] }
-    expect(isOwnWord(value, { name, value }, () => loaded)).toBe(isOwn)
-  })
-
-  it('stays in reports and files, unless a module has read the variable', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'secrets-'))
-    onTestFinished(() => rmSync(folder, { recursive: true }))
-    // This file is loaded code too, so it must not have the names and the values.
-    const [unused, read] = ['UNUSED', 'READ'].map((word) => `${word}_KEY`)
-    const [setting, secret] = ['plum', 'otter'].map((word) => `${word}_id`)
-    vi.stubEnv(unused, setting).stubEnv(read, secret)
-    const code = `// ${unused} is unrelated.\nmodule.exports = ['${setting}', process.env.${read} ?? '${secret}']`
-    writeFileSync(join(folder, 'a.cjs'), code)
-    const plan = createRequire(import.meta.url)(join(folder, 'a.cjs')) as string[]
-    expect(concealSecrets(plan.join())).toBe(`${setting},\${${read}}`)
-    expect(concealRecord({ plan }).variables).toEqual({ [read]: ENVIRONMENT })
+describe('a CI job', () => {
+  it.each(CI_ENVIRONMENTS)('of %s stores a failure that needs none of its variables', (_, variables) => {
+    for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value)
+    const message = 'the quota of 123456789 bytes is exceeded for '
+    const stored = concealRecord({ plan: REQUESTS, violation: { message: message + DEPLOY_TOKEN } })
+    expect(concealData(REQUESTS)).toBe(REQUESTS)
+    expect(revealRecord(stored).violation.message).toBe(message + DEPLOY_TOKEN)
+    vi.unstubAllEnvs()
+    expect(revealRecord(stored)).toEqual({
+      plan: REQUESTS,
+      violation: { message: `${message}\${DEPLOY_TOKEN}` },
+    })
   })
 })
 
@@ -181,6 +171,29 @@ describe('the filter', () => {
     const rows = inspect(new TextEncoder().encode(value)).split('\n').slice(1)
     const left = rows.flatMap((row) => conceal(value, row).match(/\d+/g) ?? [])
     expect(left.length).toBeLessThan(3)
+  })
+
+  it.each([null, Buffer.from('a_Wn8Other0H5'), Buffer.from(`${TOKEN}!`)])(
+    'finds bytes in a failed comparison with %s',
+    (other) => {
+      for (const [actual, expected] of [
+        [Buffer.from(TOKEN), other],
+        [other, Buffer.from(TOKEN)],
+      ]) {
+        const { message } = new assert.AssertionError({ actual, expected, operator: 'deepStrictEqual' })
+        const left = (conceal(TOKEN, message).match(/\d+/g) ?? [])
+          .map((code) => String.fromCharCode(Number(code)))
+          .join('')
+        for (let at = 0; at <= TOKEN.length - 4; at++) expect(left).not.toContain(TOKEN.slice(at, at + 4))
+      }
+    },
+  )
+
+  it('leaves numbers that resemble a piece of a secret', () => {
+    vi.stubEnv('CIPHER_KEY', 'c4e7b2123456789a05d48f3b6e1d7a8f')
+    const text = 'got 123456789 and 3132333435 in [ 49, 50, 51, 52 ]'
+    expect([concealSecrets(text), concealPart('123456789')]).toEqual([text, '123456789'])
+    expect(concealData({ size: 123456789 })).toEqual({ size: 123456789 })
   })
 
   it('finds bytes in JSON, also if it is cut, and the bytes for which a key stands', () => {
@@ -307,6 +320,19 @@ describe('stored data', () => {
     expect(revealRecord(stored)).toStrictEqual(bytesWith(...first))
     vi.stubEnv('BYTES_TOKEN', second[0]).stubEnv('BYTES_PASSWORD', second[1])
     expect(revealRecord(stored)).toStrictEqual(bytesWith(...second))
+  })
+
+  it.each([
+    ['|basic:ada', TOKEN, btoa(`ada:${TOKEN}`)],
+    ['|base64.1', 'Pv3/Lq8', btoa(' Pv3/Lq8').slice(2, 10)],
+    ['|part:word.2', 'Call uploadToS3Bucket and refreshOAuth2Token', 'refreshOAuth2Token'],
+    ['|part:word', 'x-team=Vq7kRm2xTz9LwHn4dWs8', 'Vq7kRm2xTz9LwHn4dWs8'],
+    ['|part:path', 'https://a.test/b/Vq7kRm2xTz9LwHn4dWs8?c', 'Vq7kRm2xTz9LwHn4dWs8'],
+  ])('may have the former step %s', (step, value, text) => {
+    vi.stubEnv('FORMER', value)
+    expect(revealRecord({ plan: [`\${FORMER${step}}`], variables: { FORMER: ENVIRONMENT } })).toEqual({
+      plan: [text],
+    })
   })
 
   it('names a variable that has lost its credential', () => {

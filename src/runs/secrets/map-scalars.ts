@@ -1,5 +1,5 @@
-import { isUint8Array } from '../any-realm.js'
-import { toBinaryString } from '../bytes.js'
+import { isUint8Array } from '../../engine/input/any-realm.js'
+import { toBinaryString } from '../../engine/input/bytes.js'
 
 /** The fields of stored data that determine a run, or that are sent again. */
 const INPUT_FIELDS = ['plan', 'parameters', 'script']

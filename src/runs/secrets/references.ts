@@ -2,24 +2,22 @@
  * Replaces secrets in stored data by references such as `${API_TOKEN}`, and restores them. A reference names the steps that lead from the
  * variable to the text, as in `${DATABASE_URL|password|base64}`.
  */
-import { InputError } from '../input-error.js'
-import { cacheFilter, getFilter, toName } from './conceal.js'
+import { InputError } from '../../engine/input/input-error.js'
+import { applyFormerStep } from '../../stored/reference-steps.js'
+import { getFilter } from './conceal.js'
 import { findCredentials } from './credentials.js'
-import { type EncodedSecret, type SplitBytes, splitAtSecrets } from './encoded-bytes.js'
 import {
   BYTE_ENCODINGS,
   type Encoding,
   ESCAPES,
   getPassword,
-  parseBasicCredentials,
-  RECODINGS,
-  toBase64,
   toBytes,
   toNumbers,
   VARIANTS,
 } from './encodings.js'
+import { type Match, replaceMatches } from './finder.js'
 import { type Bytes, type BytesType, mapScalars } from './map-scalars.js'
-import type { Secret, SecretFilter } from './secret-filter.js'
+import { type Secret, toName } from './secret-filter.js'
 import {
   COMMAND_LINE,
   declareVariable,
@@ -38,7 +36,7 @@ const LITERAL = '|literal'
 /** Matches the last step of a reference that stands for a value of another type than string. */
 const TYPE_STEP = /\|(latin1:)?(number|Buffer|Uint8Array|array|object)(?=\}?$)/
 
-const STEPS: Readonly<Record<string, Encoding>> = { password: getPassword, ...RECODINGS, ...ESCAPES }
+const STEPS: Readonly<Record<string, Encoding>> = { password: getPassword, ...VARIANTS, ...ESCAPES }
 
 /** Returns a text as the argument of a step. */
 const toArgument = (text: string): string =>
@@ -48,15 +46,13 @@ const toArgument = (text: string): string =>
 function applyStep(text: string, step: string, reveal: Encoding): string {
   if (Object.hasOwn(STEPS, step)) return STEPS[step](text)
   const [kind, first, second] = step.split(':').map(unescape)
-  if (kind === 'basic') return toBase64(`${first}:${text}`)
+  if (Object.hasOwn(BYTE_ENCODINGS, kind)) return BYTE_ENCODINGS[kind](toBytes(text))
+  if (kind === 'latin1' && Object.hasOwn(BYTE_ENCODINGS, first)) return BYTE_ENCODINGS[first](text)
   if (kind === 'between') return first + text + reveal(second)
-  if (kind === 'part') {
-    const part = findCredentials(text).get(first)
-    if (part === undefined) throw new InputError('', `its value must contain the credential "${first}"`)
-    return part
-  }
-  const [range, from, to] = /^(\d+)-(\d+)$/.exec(step) ?? []
-  if (range !== undefined) return text.slice(Number(from), Number(to))
+  if (/^\d+-\d+$/.test(step)) return text.slice(...step.split('-').map(Number))
+  const result = (kind === 'part' && findCredentials(text).get(first)) || applyFormerStep(text, kind, first)
+  if (result !== undefined) return result
+  if (kind === 'part') throw new InputError('', `its value must contain the credential "${first}"`)
   throw new InputError('', `its reference has the unknown step "${step}"`)
 }
 
@@ -74,9 +70,8 @@ const ESCAPE_STEPS = /* @__PURE__ */ optional([
 
 /** Returns the steps that give a found text, or else a text with the same meaning. */
 function findSteps(secret: Secret, found: string): string {
-  const basic = `|basic:${toArgument(parseBasicCredentials(found)?.user ?? '')}`
   const candidates = [...new Set([secret.steps, ''])]
-    .flatMap((part) => [...optional(Object.keys(VARIANTS)), basic].map((variant) => part + variant))
+    .flatMap((part) => optional(Object.keys(VARIANTS)).map((variant) => part + variant))
     .map((steps) => ({ steps, text: applySteps(secret.value, steps) }))
     .flatMap(({ steps, text }) =>
       ESCAPE_STEPS.map((escape) => ({ steps: steps + escape, text: applySteps(text, escape) })),
@@ -88,33 +83,33 @@ function findSteps(secret: Secret, found: string): string {
   return whole !== undefined || at === -1 ? steps : `${steps}|${at}-${at + found.length}`
 }
 
-const getStoredFilter = /* @__PURE__ */ cacheFilter(({ source }) => source !== undefined)
-const getOuterFilter = /* @__PURE__ */ cacheFilter(
-  ({ source }) => source !== undefined && source !== SCENARIO,
-)
-
-/** Returns one reference for bytes with secrets. Its step `between` has the other bytes, and the references to further secrets. */
-function referToBytes([before, first, ...rest]: SplitBytes, steps: string): string {
-  const after = rest.map((part, i) => (i % 2 === 0 ? escapeReferences(part) : part)).join('')
-  const between = before + after === '' ? '' : `|between:${toArgument(before)}:${toArgument(after)}`
-  return `${first.slice(0, -1)}${between}${steps}}`
-}
-
 /** Returns the step that encodes bytes. A text in ASCII is taken for UTF-8, which matters if its variable gets another value. */
 const toEncodingStep = (bytes: string, encoding: string): string =>
   toBytes(bytes) === bytes ? `|${encoding}` : `|latin1:${encoding}`
 
+/** Returns the steps whose digits for some bytes agree longest with a found text, and the number of these digits. */
+function findEncoding(bytes: string, found: string): { steps: string; text: string; length: number } {
+  return Object.keys(BYTE_ENCODINGS)
+    .flatMap((name) => optional(['url', 'upper']).map((step) => toEncodingStep(bytes, name) + step))
+    .map((steps) => {
+      const text = applySteps(bytes, steps)
+      let length = 0
+      while (length < text.length && text[length] === found[length]) length++
+      return { steps, text, length }
+    })
+    .reduce((best, one) =>
+      best.text !== found && (one.length > best.length || one.text === found) ? one : best,
+    )
+}
+
 /** Writes references in place of secrets, and collects their variables. */
 export class ReferenceWriter {
-  private readonly filter: SecretFilter
+  private readonly filter = getFilter()
   private readonly sources = new Map<string, string>()
-  private readonly values = new Map<string, string>()
   private readonly references = new Map<string, string>()
 
   /** @param isScenario - whether the output is the text of a scenario, which may state its own variables */
-  constructor(isScenario = false) {
-    this.filter = isScenario ? getOuterFilter() : getStoredFilter()
-  }
+  constructor(private readonly isScenario = false) {}
 
   /** The variables of all references so far, or undefined if there are none. */
   get variables(): VariableSources | undefined {
@@ -122,41 +117,47 @@ export class ReferenceWriter {
   }
 
   /** @param isInput - whether it is the input of a run. That must not depend on a variable by chance, so pieces of a secret stay */
-  concealText(text: string, isInput = false, field = '', filter = this.filter): string {
-    return filter.replace(text, this.refer, field, { isExact: isInput, embed: this.embed })
+  concealText(text: string, isInput = false, field = ''): string {
+    const search = { isExact: isInput, isWanted: isInput ? this.isRestorable : undefined }
+    return replaceMatches(text, this.filter.findInField(text, field, search), this.refer)
   }
 
   /** Returns the reference that replaces bytes, or undefined if they have no secret. */
-  concealBytes({ text, type }: Bytes, isInput: boolean, filter = this.filter): string | undefined {
-    const parts = splitAtSecrets(text, filter.forBytes(this.refer, { isExact: isInput, embed: this.embed }))
-    return parts && referToBytes(parts, toEncodingStep(text, type))
+  concealBytes({ text, type }: Bytes, isInput: boolean): string | undefined {
+    const search = { isBytes: true, isExact: isInput, isWanted: isInput ? this.isRestorable : undefined }
+    const matches = this.filter.find(text, search)
+    return matches.length === 0 ? undefined : this.referToBytes(text, matches, toEncodingStep(text, type))
   }
 
-  private readonly refer = (secret: Secret, found: string): string => {
-    const { id, source, value } = secret
-    if (source === undefined) return toName(secret, found)
-    this.sources.set(id, source)
-    this.values.set(id, value)
-    const key = `${id}\n${found}`
-    if (!this.references.has(key)) this.references.set(key, `\${${id}${findSteps(secret, found)}}`)
-    return this.references.get(key)!
-  }
+  /** A replay cannot restore a secret that a program has loaded itself. */
+  private readonly isRestorable = ({ source }: Secret): boolean =>
+    source !== undefined && !(this.isScenario && source === SCENARIO)
 
-  /** Returns a reference that gives the found text, or else the same bytes in another notation. */
-  private readonly embed = ({ found, parts, notation }: EncodedSecret): string => {
-    const bytes = replaceReferences(referToBytes(parts, ''), (id) => this.values.get(id))
-    const candidates = [notation, ...Object.keys(BYTE_ENCODINGS)].flatMap((encoding) =>
-      optional(['url', 'upper']).map((step) => toEncodingStep(bytes, encoding) + step),
-    )
-    const exact = candidates.find((steps) => applySteps(bytes, steps) === found)
-    if (exact !== undefined) return referToBytes(parts, exact)
-    // Letters after the encoded bytes may have joined them. Then the last digits stay as they are.
-    for (const steps of candidates) {
-      const text = applySteps(bytes, steps).slice(0, -1)
-      if (found.startsWith(text) && found.length - text.length <= 2)
-        return referToBytes(parts, `${steps}|0-${text.length}`) + found.slice(text.length)
+  /** Returns a reference that gives the found text, or else the same data in another notation. */
+  private readonly refer = ({ of: secret, decoded }: Match<Secret>, found: string): string => {
+    if (secret.source === undefined) return toName(secret)
+    this.sources.set(secret.id, secret.source)
+    if (decoded === undefined) {
+      const key = `${secret.id}\n${found}`
+      if (!this.references.has(key)) this.references.set(key, `\${${secret.id}${findSteps(secret, found)}}`)
+      return this.references.get(key)!
     }
-    return referToBytes(parts, candidates[0])
+    const { bytes, matches } = decoded
+    const { steps, text, length } = findEncoding(bytes, found)
+    // Letters after the encoded bytes may have joined them. They stay as they are.
+    const ofSecrets = applySteps(bytes.slice(0, matches.at(-1)!.to), steps).replace(/.?(?:=|%3D)*$/, '')
+    if (text === found || length < ofSecrets.length) return this.referToBytes(bytes, matches, steps)
+    return this.referToBytes(bytes, matches, `${steps}|0-${length}`) + found.slice(length)
+  }
+
+  /** Returns one reference for bytes with secrets. Its step `between` has the other bytes, and the references to further secrets. */
+  private referToBytes(bytes: string, matches: readonly Match<Secret>[], steps: string): string {
+    const before = bytes.slice(0, matches[0].from)
+    const rest = replaceMatches(bytes, matches, this.refer, escapeReferences).slice(
+      escapeReferences(before).length,
+    )
+    const [, first, after] = /^(.*?)\}(.*)$/s.exec(rest)!
+    return `${first}${before + after === '' ? '' : `|between:${toArgument(before)}:${toArgument(after)}`}${steps}}`
   }
 }
 
@@ -194,14 +195,22 @@ function requireValue(id: string, source: string | undefined): string {
   return value
 }
 
-function replaceReferences(text: string, valueOf: (id: string) => string | undefined): string {
+/** @param isRequired - whether a value that does not fit the steps of its reference is an error. Otherwise the reference stays */
+function replaceReferences(
+  text: string,
+  valueOf: (id: string) => string | undefined,
+  isRequired = true,
+): string {
   return text.replace(REFERENCE, (whole, id: string, steps: string) => {
     if (steps.endsWith(LITERAL)) return `${whole.slice(0, -1 - LITERAL.length)}}`
     const value = valueOf(id)
     if (value === undefined) return whole
     try {
-      return applySteps(value, steps.replace(TYPE_STEP, ''), (inner) => replaceReferences(inner, valueOf))
+      return applySteps(value, steps.replace(TYPE_STEP, ''), (inner) =>
+        replaceReferences(inner, valueOf, isRequired),
+      )
     } catch (error) {
+      if (!isRequired) return whole
       throw new InputError('', `the variable ${id} cannot be used: ${(error as Error).message}`)
     }
   })
@@ -219,29 +228,17 @@ const FROM_BYTES: Readonly<Record<BytesType, (bytes: Uint8Array) => unknown>> = 
 /** Returns the value for a revealed text, with the type that the last step of its reference names. */
 function toType(text: string, reference: string): unknown {
   const [, latin1, type] = (/^\$\{[^{}]*\}$/.test(reference) && TYPE_STEP.exec(reference)) || []
-  if (type === undefined) return text
+  if (type === undefined || text === reference) return text
   if (type === 'number') return text !== '' && Number.isFinite(Number(text)) ? Number(text) : text
   return FROM_BYTES[type as BytesType](Uint8Array.from(toNumbers(latin1 ? text : toBytes(text))))
 }
 
-/**
- * Returns stored data with the current values of its variables.
- *
- * @throws InputError naming a variable that is not set
- */
-function revealData<T>(data: T, variables: VariableSources): T {
-  readEnvironment()
-  const values = new Map(Object.entries(variables).map(([id, source]) => [id, requireValue(id, source)]))
-  const reveal = (text: string): string => replaceReferences(text, (id) => values.get(id))
-  return mapScalars(data, (value) => (typeof value === 'number' ? value : toType(reveal(value), value)))
-}
-
 /** Restores the references of a file that lists no variables. A reference stays unless its variable has a secret. */
 export function revealKnownSecrets(text: string): string {
-  const filter = getStoredFilter()
+  const filter = getFilter()
   return replaceReferences(text, (id) => {
     const value = findValue(id, undefined)
-    return value && filter.replace(value, () => '', 'password') !== value ? value : undefined
+    return value && filter.findInField(value, 'password').length > 0 ? value : undefined
   })
 }
 
@@ -268,22 +265,17 @@ export type Concealed<T> = T & { readonly variables?: VariableSources | undefine
 
 /** Returns a JSON object with references, and with the field `variables` if it has any. */
 export function concealRecord<T extends object>(record: T): Concealed<T> {
-  const all = getFilter()
-  if (all.isEmpty) return record
+  if (getFilter().isEmpty) return record
   const writer = new ReferenceWriter()
-  const stored = getStoredFilter()
-  // A result may also have a secret that a program has loaded itself. No replay needs it, or can restore it.
-  const filterFor = (isInput: boolean): SecretFilter => (isInput ? stored : all)
   const conceal = (escapeText: Encoding): T =>
     mapScalars(
       record,
       (value, field, isInput) => {
-        if (typeof value === 'string')
-          return writer.concealText(escapeText(value), isInput, field, filterFor(isInput))
-        const text = writer.concealText(String(value), true, field, stored)
+        if (typeof value === 'string') return writer.concealText(escapeText(value), isInput, field)
+        const text = writer.concealText(String(value), true, field)
         return /^\$\{[^{}]*\}$/.test(text) ? `${text.slice(0, -1)}|number}` : value
       },
-      (bytes, _field, isInput) => writer.concealBytes(bytes, isInput, filterFor(isInput)),
+      (bytes, _field, isInput) => writer.concealBytes(bytes, isInput),
     )
   const concealed = conceal(escapeReferences)
   const { variables } = writer
@@ -292,8 +284,22 @@ export function concealRecord<T extends object>(record: T): Concealed<T> {
   return concealed === record ? record : conceal(String)
 }
 
-/** Undoes `concealRecord`. @throws InputError naming a variable that is not set */
+/**
+ * Undoes `concealRecord` with the current values of the variables. Only the input of a run needs them: a message keeps the reference to a
+ * variable that is not set.
+ *
+ * @throws InputError naming a variable that the input needs, and that is not set
+ */
 export function revealRecord<T extends object>(stored: Concealed<T>): T {
   const { variables, ...record } = stored
-  return variables === undefined ? stored : revealData(record as T, variables)
+  if (variables === undefined) return stored
+  readEnvironment()
+  return mapScalars(record as T, (value, _field, isInput) => {
+    if (typeof value === 'number') return value
+    const valueOf = (id: string): string | undefined =>
+      Object.hasOwn(variables, id) && (isInput || findValue(id, variables[id]) !== undefined)
+        ? requireValue(id, variables[id])
+        : undefined
+    return toType(replaceReferences(value, valueOf, isInput), value)
+  })
 }

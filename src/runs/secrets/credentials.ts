@@ -1,5 +1,5 @@
 /** Finds credentials in a value by its form: URLs and lists of them, `name=value` pairs, JSON, and the tokens of common services. */
-import { tryDecodeUri } from '../stack-frame.js'
+import { tryDecodeUri } from '../../engine/input/stack-frame.js'
 import { fromBase64 } from './encodings.js'
 import { mapScalars } from './map-scalars.js'
 import { classifyName, isNameOfPassword, looksGenerated } from './names.js'
@@ -26,9 +26,13 @@ function tryParse<T>(parse: () => T): T | undefined {
   }
 }
 
+/** Returns whether a field may have a credential. Services also take one in an HTTP header of their own, or as the parameter `code`. */
+const isSuspect = (name: string): boolean =>
+  classifyName(`_${name}`) !== undefined || /^(?:x-|code$)/i.test(name)
+
 /** Returns whether the value of a field is a credential. A name such as `key` or `auth` may also have a setting. */
 const isCredential = (name: string, value: string): boolean =>
-  isNameOfPassword(`_${name}`) || (classifyName(name) !== undefined && looksGenerated(value))
+  isNameOfPassword(`_${name}`) || (isSuspect(name) && looksGenerated(value))
 
 const BETWEEN_ADDRESSES = /\s+|["']|[,;=](?=[a-z][\w+.:-]*:\/\/)/i
 /** Matches the user and the password of an address that `URL` rejects: one with several hosts, or with a slash in its password. */
@@ -36,13 +40,16 @@ const USER_IN_URL = /\/\/([^/:]*?)(?::(?!\d+[/?;,])([^/]*|.*))?@/
 /** Matches `user:password@address` and Oracle's `user/password@address`. */
 const USER_WITHOUT_SCHEME = /^(?:jdbc:(?:\w+:)+)?([\w.$-]*)[:/](.+)@(.+)$/
 const DATABASE_ADDRESS = /^(?:\w*\(|\/|[\w.-]+:\d+\b)/
-const MIN_PATH_TOKEN_LENGTH = 20
+/** Matches the token in the URL of a webhook, or of an API that has it after its version. */
+const HOOK_TOKEN = /(?<=^(?:http|ws)s?:\/\/(?:[^?]*(?:hook|\/services)[^?]*|[^?]*\/v\d)\/)[\w-]{20,}/g
 
 function findInAddress(address: string): Credential[] {
   if (!address.includes('://')) {
     const [, , password, rest] = USER_WITHOUT_SCHEME.exec(address) ?? []
     if (password === undefined) return []
-    const isLogin = /^jdbc:/.test(address) || DATABASE_ADDRESS.test(rest) || looksGenerated(password)
+    const isImage = /[/:]/.test(password) || /^sha\d+:/.test(rest)
+    const isLogin =
+      /^jdbc:/.test(address) || DATABASE_ADDRESS.test(rest) || (!isImage && looksGenerated(password))
     return isLogin ? [['password', password]] : []
   }
   const url = tryParse(() => new URL(address))
@@ -51,15 +58,10 @@ function findInAddress(address: string): Credential[] {
     : (USER_IN_URL.exec(address) ?? [])
   // These clients read a single name as the password. Other services take a token in place of the user.
   const isToken = looksGenerated(tryDecodeUri(user)) || (password === '' && /^(?:nats|redis)/.test(address))
-  const inPath = /^(?:http|ws)/.test(address)
-    ? ((url && (url.pathname + url.search).match(/[\w-]+/g)) ?? [])
-    : []
   return [
     ...withSpelling('password', tryDecodeUri(password), password),
     ...(isToken ? withSpelling('user', tryDecodeUri(user), user) : []),
-    ...inPath
-      .filter((segment) => segment.length >= MIN_PATH_TOKEN_LENGTH && looksGenerated(segment))
-      .map((segment): Credential => ['path', segment]),
+    ...(address.match(HOOK_TOKEN) ?? []).filter(looksGenerated).map((token): Credential => ['hook', token]),
   ]
 }
 
@@ -91,7 +93,7 @@ const lineAt = (text: string, at: number): string =>
 function findInPairs(text: string): Credential[] {
   return [...text.matchAll(FIELD)].flatMap(({ 0: field, 1: key, 2: sign, 3: option, index }) => {
     const name: string = key ?? option
-    if (classifyName(`_${name}`) === undefined) return []
+    if (!isSuspect(name)) return []
     const separator = /[;,](?= *$)|.$/.exec(text.slice(Math.max(0, index - 4), index))?.[0] ?? ''
     const rest = text.slice(index + field.length)
     // Unless the pair has its own line, as in YAML, the colon may stand before a port or in a sentence.
@@ -105,16 +107,24 @@ function findInPairs(text: string): Credential[] {
   })
 }
 
-/** The tokens that show what they are: a private key, a JWT, the credentials of HTTP, and the prefixes of common services. */
+/** Matches the tokens that show what they are: a private key, a JWT, and the prefixes of common services. */
 const TOKEN =
-  /-----BEGIN [A-Z ]*PRIVATE KEY-----[^]*?-----END [A-Z ]+-----|\beyJ[\w-]+\.[\w-]+\.[\w-]+|(?<=\b(?:Bearer|Basic) )[\w.~+/-]+=*|\b(?:gh[oprsu]_|github_pat_|glpat-|npm_|xox[a-z]-|[rs]k_(?:live|test)_|sk-|whsec_|AIza|A[KS]IA)[\w-]{16,}/g
+  /-----BEGIN [A-Z ]*PRIVATE KEY-----[^]*?-----END [A-Z ]+-----|\beyJ[\w-]+\.[\w-]+\.[\w-]+|\b(?:gh[oprsu]_|github_pat_|gl[a-z]{1,4}t-|xox[a-z]-|[rs]k_(?:live|test)_|whsec_|AIza|A[KS]IA|(?:npm_|hf_|tok_|sk-|pypi-|dckr_pat_|shpat_|dop_v1_)(?=[\w-]*[A-Za-z\d]{20}))[\w-]{16,}|\bSG\.[\w-]{16,}\.[\w-]{16,}/
+const TOKENS = new RegExp(String.raw`${TOKEN.source}|(?<=\b(?:Bearer|Basic) )[\w.~+/-]+=*`, 'g')
+/** Matches the password of MySQL's option `-p`, and that of a line of `.pgpass`. */
+const ARGUMENT = /(?<= -p)(?<=\b(?:mysql|mariadb).*)\S+|(?<=^[\w.*-]+:\d{4,5}:[a-z*][^:\s]*:[^:\s]+:)\S+/gm
+
+/** Returns whether a credential is one even in a sentence: a token that shows what it is, or the password of a URL. */
+export const isEvident = (credential: string, value: string): boolean =>
+  TOKEN.test(credential) || value.includes(`:${credential}@`)
 
 function findInJson(text: string): Credential[] | undefined {
   const data = /^\s*[{[]/.test(text) ? tryParse((): unknown => JSON.parse(text)) : undefined
   if (data === undefined) return undefined
   const found: Credential[] = []
   mapScalars(data, (value, field) => {
-    found.push(...findInField(field, String(value)))
+    if (isCredential(field, String(value))) found.push([field, String(value)])
+    found.push(...findInText(String(value)))
     return value
   })
   return found
@@ -128,33 +138,18 @@ function findInBase64(base64: string): Credential[] {
   return password === undefined ? findInText(text) : [['login', password]]
 }
 
-const findInField = (name: string, value: string): Credential[] => [
-  ...(isCredential(name, value) ? [[name, value] as const] : []),
-  ...findInText(value),
-]
-
-/** Matches twelve or more letters and digits. `-p` is the option of MySQL's commands. */
-const LONG_WORD = /(?<= -p)[A-Za-z\d]{12,}|(?!(?<= -)p)[A-Za-z\d]{12,}/g
-const IS_PATH = /^(?:[/~.]|[A-Z]:\\|file:)/
-
-/** Returns the words that mix both cases and digits at random, whatever surrounds them. Ids and hashes have a single case. */
-const findRandomWords = (text: string): string[] =>
-  (IS_PATH.test(text) ? [] : (tryDecodeUri(text).match(LONG_WORD) ?? [])).filter(
-    (word) => [/[a-z]/, /[A-Z]/, /\d/].every((kind) => kind.test(word)) && looksGenerated(word),
-  )
-
-function findInText(text: string): Credential[] {
-  const ofJson = findInJson(text)
-  if (ofJson !== undefined) return ofJson
-  const found = [
+const findInText = (text: string): Credential[] =>
+  findInJson(text) ?? [
     ...text.split(BETWEEN_ADDRESSES).flatMap(findInAddress),
     ...findInPairs(text),
-    ...(text.match(TOKEN) ?? []).filter(looksGenerated).map((token): Credential => ['token', token]),
+    ...(text.match(TOKENS) ?? []).filter(looksGenerated).map((token): Credential => ['token', token]),
+    ...(text.match(ARGUMENT) ?? []).map((password): Credential => ['argument', password]),
+    // A URL may have a whole connection string as a parameter.
+    ...(/%3D./i.test(text) ? findInPairs(tryDecodeUri(text)) : []).map(([, one]): Credential => [
+      'argument',
+      one,
+    ]),
   ]
-  const others = findRandomWords(text).filter((word) => !found.some(([, known]) => known.includes(word)))
-  if (others.length > 0 && /^[\w-]+$/.test(text)) return [['token', text]]
-  return [...found, ...others.map((word): Credential => ['word', word])]
-}
 
 /** Returns the credentials in a value, by their names. Further ones of one name are numbered: `password.2`. */
 export function findCredentials(value: string): Map<string, string> {
