@@ -46,7 +46,7 @@ export const CONTEXTS: readonly (readonly [page: string, part: string, code: str
     import { programs } from 'seedbed/node'`,
   ],
   ['docs/guides/judge-histories.md', 'counter: Model', `import { type Model } from 'seedbed/check'`],
-  ['docs/guides/real.md', 'verifyNames', `import { readFileSync } from 'node:fs'`],
+  ['docs/guides/real.md', 'n1.key', `import { readFileSync } from 'node:fs'`],
   [
     'docs/guides/replicated-services.md',
     'await callQuorum',

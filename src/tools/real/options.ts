@@ -27,10 +27,8 @@ export interface RealNodeOptions {
   readonly admit?: string
   /** The address at which a server listens, such as `0.0.0.0:7000`. Default: its address in `servers`. */
   readonly listen?: number | string
-  /** Options of both `tls.createServer` and `tls.connect`, such as `{ key, cert, ca }`. Only `ca` and the authorities in `pfx` are trusted. A server requires client certificates unless `requestCert` is false. Default: no TLS. */
+  /** Options of both `tls.createServer` and `tls.connect`, such as `{ key, cert, ca }`. Only `ca` and the authorities in `pfx` are trusted. Each node, also a client, needs a certificate with its `id` as the common name or as a DNS name. Default: no TLS. */
   readonly tls?: object
-  /** Whether a certificate must have the name of its node, as its common name or as a DNS name. It then needs no address. Default: false. */
-  readonly verifyNames?: boolean
   /** Whether addresses other than loopback may be used without TLS. Anyone who reaches them can then act as any node. Default: false. */
   readonly insecure?: boolean
   /** Default: TCP. */
@@ -47,7 +45,6 @@ const known: Record<keyof RealNodeOptions, true> = {
   admit: true,
   listen: true,
   tls: true,
-  verifyNames: true,
   insecure: true,
   transport: true,
   log: true,
@@ -110,13 +107,7 @@ function checkFolder({ id, servers, folder, admit }: RealNodeOptions, isServer: 
 }
 
 function checkOthers(options: RealNodeOptions): void {
-  const { transport, tls = {}, verifyNames = false, log = String } = options
-  check(
-    'verifyNames',
-    verifyNames,
-    verifyNames === false || (verifyNames === true && Boolean(options.tls)),
-    'false, or true with the option tls',
-  )
+  const { transport, tls = {}, log = String } = options
   // The value may be a key.
   check('tls', typeof tls, typeof tls === 'object' && tls !== null, 'an object such as { key, cert, ca }')
   check('log', log, typeof log === 'function', 'a function')

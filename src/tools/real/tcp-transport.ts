@@ -60,9 +60,7 @@ export class TcpTransport implements RealTransport {
       this.addresses.has(id) && listen !== undefined
         ? addressOf('listen', listen, options)
         : this.addresses.get(id)
-    const asksClients = this.own !== undefined && Reflect.get(options.tls ?? {}, 'requestCert') !== false
-    this.trust =
-      options.tls && trustOf(options, asksClients || [...this.addresses.keys()].some((one) => one !== id))
+    this.trust = options.tls && trustOf(options.tls)
   }
 
   async start(receive: TcpTransport['receive']): Promise<void> {
@@ -178,7 +176,7 @@ export class TcpTransport implements RealTransport {
   }
 
   private greeted(link: Link, greeting: string): void {
-    const { id, servers, verifyNames } = this.options
+    const { id, servers } = this.options
     const [from, to] = greeting.split('>')
     const name = withoutStart(from)
     const isClient = !this.addresses.has(from)
@@ -188,7 +186,7 @@ export class TcpTransport implements RealTransport {
       )
     if (isClient && Object.hasOwn(servers, name))
       throw new Error(`${name} is a server that has left, or a client with its name`)
-    const wrong = verifyNames && whyNotOf(name, (link.socket as tls.TLSSocket).getPeerCertificate())
+    const wrong = this.trust && whyNotOf(name, (link.socket as tls.TLSSocket).getPeerCertificate())
     if (wrong) throw wrong
     // An earlier connection of this node is left over from a crash.
     for (const other of this.links)

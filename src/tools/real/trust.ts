@@ -2,7 +2,6 @@
 import tls from 'node:tls'
 import { InputError } from '../../engine/input/input-error.js'
 import { getErrorMessage } from '../../engine/kernel/error-message.js'
-import type { RealNodeOptions } from './options.js'
 
 type TlsOptions = tls.TlsOptions & tls.ConnectionOptions
 
@@ -21,12 +20,11 @@ export function whyNotOf(
   return new Error(`its certificate is not for the name ${name}`)
 }
 
-/** @param trusts - whether the node examines any certificate @throws InputError for options that would trust others than the authority */
-export function trustOf({ tls: given, insecure, verifyNames }: RealNodeOptions, trusts: boolean): Trust {
-  const options = given as TlsOptions
+/** @throws InputError for options that would trust others than the authority */
+export function trustOf(options: TlsOptions): Trust {
   // An empty list replaces the public authorities. Node then adds the authorities in `pfx` to it.
   const ca = [options.ca || []].flat()
-  if (trusts && ca.length === 0 && !options.pfx)
+  if (ca.length === 0 && !options.pfx)
     throw new InputError(
       'startNode.tls.ca',
       "is missing; expected the authority of your nodes, also for a client. Add ca: readFileSync('ca.pem'), or ca: tls.rootCertificates to trust the public authorities",
@@ -36,32 +34,32 @@ export function trustOf({ tls: given, insecure, verifyNames }: RealNodeOptions, 
       'startNode.tls.ca',
       'is no certificate; expected the content of a PEM file, not its path',
     )
-  refuseOtherTrust(options, insecure === true, verifyNames === true)
+  refuseOtherTrust(options)
   // Without a value, Node would follow NODE_TLS_REJECT_UNAUTHORIZED.
-  const shared = { ...options, ca, rejectUnauthorized: options.rejectUnauthorized !== false }
-  const secureContext = options.secureContext ?? contextOf(shared)
+  const shared = { ...options, ca, rejectUnauthorized: true }
+  const secureContext = contextOf(shared)
   return {
-    listening: { ...shared, requestCert: options.requestCert !== false },
+    listening: { ...shared, requestCert: true },
     connecting: (to) => ({
       ...shared,
       secureContext,
-      ...(verifyNames && { checkServerIdentity: (_, certificate) => whyNotOf(to, certificate) }),
+      checkServerIdentity: (_, certificate) => whyNotOf(to, certificate),
     }),
   }
 }
 
-function refuseOtherTrust(options: TlsOptions, isInsecure: boolean, verifiesNames: boolean): void {
+function refuseOtherTrust(options: TlsOptions): void {
   const found = {
     rejectUnauthorized: options.rejectUnauthorized === false,
     secureContext: Boolean(options.secureContext),
     SNICallback: Boolean(options.SNICallback),
-    requestCert: verifiesNames && options.requestCert === false,
+    requestCert: options.requestCert === false,
   }
   for (const [field, isGiven] of Object.entries(found))
-    if (isGiven && (verifiesNames || !isInsecure))
+    if (isGiven)
       throw new InputError(
         `startNode.tls.${field}`,
-        `could accept a certificate that ca has not signed; leave it out${verifiesNames ? '' : ', or add insecure: true'}`,
+        'could accept a peer without a certificate that ca has signed for its name; leave it out',
       )
 }
 

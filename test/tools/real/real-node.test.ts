@@ -109,7 +109,7 @@ describe('the network of a real node', () => {
     [{ folder: undefined }, 'folder: found nothing'],
     [{ admit: true }, 'admit: found true; expected the id of the disk'],
     [{ servers: { a: null, b: 7000 } }, 'servers.a: found null'],
-    [{ verifyNames: true }, 'expected false, or true with the option tls'],
+    [{ verifyNames: true }, 'verifyNames'],
     [{ tls: {} }, 'tls.ca: is missing'],
     [{ tls: { ca: [] } }, 'tls.ca: is missing'],
     [{ tls: { ca: 'ca.pem' } }, 'expected the content of a PEM file'],

@@ -22,7 +22,11 @@ const hasKeys =
   sign('b', 'ours') &&
   sign('c1', 'ours') &&
   sign('stranger', 'public') &&
-  openssl('pkcs12 -export -inkey a.key -in a.pem -certfile ours.pem -out a.pfx -passout pass:')
+  ['a', 'c1'].every((name) =>
+    openssl(
+      `pkcs12 -export -inkey ${name}.key -in ${name}.pem -certfile ours.pem -out ${name}.pfx -passout pass:`,
+    ),
+  )
 const file = (name: string) => readFileSync(join(cwd, name))
 const keysOf = (name: string) => ({
   key: file(`${name}.key`),
@@ -44,13 +48,13 @@ async function outcomeOf(server: object, client: object, id = 'c1'): Promise<str
 describe('TLS between real nodes', () => {
   it.for([
     [
-      'accepts certificates signed by the configured CA',
+      'accepts certificates that the configured CA has signed for the node names',
       () => [{ tls: keysOf('a') }, { tls: keysOf('c1') }],
       'secret',
     ],
     [
       'accepts certificates signed by the CA in a pfx file',
-      () => [{ tls: { pfx: file('a.pfx') } }, { tls: { pfx: file('a.pfx') } }],
+      () => [{ tls: { pfx: file('a.pfx') } }, { tls: { pfx: file('c1.pfx') } }],
       'secret',
     ],
     [
@@ -64,21 +68,13 @@ describe('TLS between real nodes', () => {
       'refuses a TLS connection',
     ],
     [
-      'accepts certificates that match the node names with verifyNames',
-      () => [
-        { tls: keysOf('a'), verifyNames: true },
-        { tls: keysOf('c1'), verifyNames: true },
-      ],
-      'secret',
-    ],
-    [
       'rejects a client with the certificate of another node',
-      () => [{ tls: keysOf('a'), verifyNames: true }, { tls: keysOf('b') }],
+      () => [{ tls: keysOf('a') }, { tls: keysOf('b') }],
       'not for the name c1',
     ],
     [
       'rejects a server with the certificate of another node',
-      () => [{ tls: keysOf('b') }, { tls: keysOf('c1'), verifyNames: true }],
+      () => [{ tls: keysOf('b') }, { tls: keysOf('c1') }],
       'not for the name a',
     ],
   ] as const)('%s', async ([, options, expected], { skip }) => {
@@ -87,21 +83,39 @@ describe('TLS between real nodes', () => {
     expect(await outcomeOf(server, client)).toContain(expected)
   })
 
+  it('accepts no message from a server that has the certificate of a client', async ({ skip }) => {
+    skip(!hasKeys, 'openssl is not installed')
+    const { start, logs } = await localNodes()
+    const received: unknown[] = []
+    await start('a', () => ({ receive: (...given: unknown[]) => void received.push(given) }), {
+      tls: keysOf('a'),
+    })
+    await start('b', (env) => ({ start: () => env.send('a', { type: 'vote' }), receive() {} }), {
+      tls: keysOf('c1'),
+    })
+    for (const refusal of [
+      /closes the connection.* not for the name b/,
+      /cannot reach b.* not for the name b/,
+    ])
+      await vi.waitUntil(() => logs.some((line) => refusal.test(line)), 20_000)
+    expect(received).toEqual([])
+  })
+
   it('trusts no public CA, and rejects options that would disable certificate verification', ({ skip }) => {
     skip(!hasKeys, 'openssl is not installed')
-    const trust = (tls: object, more = {}) => trustOf({ id: 'a', servers: {}, tls, ...more }, true)
+    const trust = (tls: object) => trustOf(tls)
     for (const ca of [undefined, null, '', []]) {
       const { listening, connecting } = trust({ pfx: file('a.pfx'), ca, rejectUnauthorized: undefined })
       for (const options of [listening, connecting('b')])
         expect(options).toMatchObject({ ca: [], rejectUnauthorized: true })
     }
-    for (const other of [{ rejectUnauthorized: false }, { secureContext: {} }, { SNICallback() {} }]) {
+    for (const other of [
+      { rejectUnauthorized: false },
+      { secureContext: {} },
+      { SNICallback() {} },
+      { requestCert: false },
+    ])
       expect(() => trust({ ...keysOf('a'), ...other })).toThrow(`tls.${Object.keys(other)[0]}: could accept`)
-      trust({ ...keysOf('a'), ...other }, { insecure: true })
-    }
-    expect(() => trust({ ...keysOf('a'), requestCert: false }, { verifyNames: true })).toThrow(
-      'tls.requestCert',
-    )
     expect(() => trust({ ...keysOf('a'), key: file('b.key') })).toThrow('Node cannot use these keys')
   })
 })
