@@ -8,11 +8,12 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { dirname, relative, resolve, sep } from 'node:path'
 import { followLinks } from '../system/follow-links.js'
 import { replaceFile } from '../system/replace-file.js'
 import { InputError } from '../../engine/input/index.js'
 import { concealSecrets } from '../../runs/secrets/conceal.js'
+import { FAILURES } from './reference.js'
 
 /** Returns the stats of a path, or undefined if it does not exist or cannot be accessed. */
 export function statOf(path: string): Stats | undefined {
@@ -21,6 +22,17 @@ export function statOf(path: string): Stats | undefined {
   } catch {
     return undefined
   }
+}
+
+/** Creates the missing folders of a file. The default folder for failure files ignores itself in git, because reports contain source code. */
+function createFolderOf(path: string): void {
+  mkdirSync(dirname(path), { recursive: true })
+  // A folder around the working directory is the user's, whatever its name.
+  const names = relative('', dirname(path)).split(sep)
+  if (!names.includes(FAILURES)) return
+  const file = resolve(names.slice(0, names.lastIndexOf(FAILURES) + 1).join(sep), '.gitignore')
+  if (statOf(file) === undefined)
+    writeFileSync(file, '# Created by seedbed. Empty this file to commit the folder.\n*\n')
 }
 
 /** Writes a text without secrets, as `writeVerbatim` does. Conceal JSON as data instead, because this may replace some of its numbers. */
@@ -32,7 +44,7 @@ export const writeWhole = (path: string, text: string): void => writeVerbatim(pa
  */
 export function writeVerbatim(path: string, text: string): void {
   if (isDevice(path)) return writeFileSync(path, text)
-  mkdirSync(dirname(path), { recursive: true })
+  createFolderOf(path)
   replaceFile(followLinks(path), text)
 }
 
@@ -82,7 +94,7 @@ export function isDevice(path: string): boolean {
  * The file is truncated first, because Windows cannot truncate a file that is open for appending.
  */
 export function openToAppend(path: string, length: number): number {
-  mkdirSync(dirname(path), { recursive: true })
+  createFolderOf(path)
   if (statOf(path) !== undefined) truncateSync(path, length)
   return openSync(path, 'a')
 }

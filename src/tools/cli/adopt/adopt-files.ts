@@ -60,7 +60,11 @@ function expandWildcard(pattern: string): string[] {
   const folder = dirname(pattern)
   const parts = basename(pattern).split('*')
   if (parts.length !== 2 || !statOf(folder)?.isDirectory()) return [pattern]
-  const names = readdirSync(folder).filter((name) => name.startsWith(parts[0]) && name.endsWith(parts[1]))
+  // As in a shell, `*` does not match a leading dot.
+  const names = readdirSync(folder).filter(
+    (name) =>
+      name.startsWith(parts[0]) && name.endsWith(parts[1]) && (parts[0] !== '' || !name.startsWith('.')),
+  )
   return names.length === 0 ? [pattern] : names.sort().map((name) => join(folder, name))
 }
 
