@@ -1,5 +1,6 @@
-import { readFileSync, rmSync } from 'node:fs'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
 import { linkFolder } from '../host.js'
 import { objects, warm } from './command.js'
@@ -96,6 +97,26 @@ it.each([
   const pids = new Set(project.read('threads.txt').trim().split('\n'))
   expect(pids.size).toBe(reason ? 1 : 2)
 })
+
+it.each(['has just started', 'runs seeds'])(
+  'Ctrl-C leaves no temporary folder of a worker that %s',
+  async (moment) => {
+    const interrupt = `${OF_WORKER} if (!globalThis.hasSent) globalThis.hasSent = process.kill(process.ppid, 'SIGINT')`
+    project.write(
+      'interrupted.mjs',
+      `import { scenario } from 'seedbed'
+import { judgeCampaign } from 'seedbed/campaign'
+${moment === 'has just started' ? interrupt : ''}
+const interrupts = { name: 'interrupts', monitor: () => ({ end() { ${interrupt}; return { verdict: 'pass' } } }) }
+await judgeCampaign(scenario({ name: 'long', servers: { count: 1, process: () => ({}) }, duration: 10, checks: [interrupts] }), { seeds: 1e6, workers: 2 })`,
+    )
+    const folder = mkdtempSync(`${tmpdir()}/interrupted-`)
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    // The code is -1 if a signal has ended the process.
+    expect((await project.shell('exec node interrupted.mjs', { TMPDIR: folder })).code).toBe(-1)
+    await vi.waitFor(() => expect(readdirSync(folder)).toEqual([]), 20_000)
+  },
+)
 
 it('judgeCampaign loads a scenario module only once by default, whether it passes or fails', async () => {
   project.write(

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { EXIT_WHEN_DONE_SCRIPT, HAS_PROCESS_GROUPS } from './end-runner.js'
+import { EXIT_WHEN_DONE_SCRIPT, HAS_PROCESS_GROUPS, STARTED_BY } from './end-runner.js'
 import { HOLD_TIMERS_SCRIPT } from './hold-timers.js'
 import type { LaunchCommand } from './launch.js'
 
@@ -23,7 +23,12 @@ export function startRunner(
   const options = [`--require=${preload}`, ...inherited].map((one) => JSON.stringify(one))
   return spawn(process.execPath, args, {
     cwd,
-    env: { ...env, ...variables, NODE_OPTIONS: [env.NODE_OPTIONS ?? '', ...options].join(' ') },
+    env: {
+      ...env,
+      ...variables,
+      [STARTED_BY]: String(process.pid),
+      NODE_OPTIONS: [env.NODE_OPTIONS ?? '', ...options].join(' '),
+    },
     detached: HAS_PROCESS_GROUPS,
     stdio: ['ignore', output, output],
   })

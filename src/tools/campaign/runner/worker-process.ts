@@ -73,7 +73,11 @@ export class WorkerProcess {
 
   private async end(): Promise<void> {
     this.server.close()
-    writeFileSync(join(this.folder, ENDED_FILE), '')
+    try {
+      writeFileSync(join(this.folder, ENDED_FILE), '')
+    } catch {
+      // The worker has already exited, and removed its folder.
+    }
     if (this.socket === undefined) this.kill('SIGTERM')
     this.socket?.destroy()
     await this.exited
