@@ -85,7 +85,19 @@ const modulesOf = {
       ...['input', 'kernel', 'faults', 'trace', 'history', 'check', 'scenario', 'run', 'search'],
       ...['secrets', 'system', 'report', 'files', 'load'],
     ],
-    test: ['input', 'kernel', 'scenario', 'run', 'search', 'secrets', 'system', 'report', 'files', 'load', 'campaign'],
+    test: [
+      'input',
+      'kernel',
+      'scenario',
+      'run',
+      'search',
+      'secrets',
+      'system',
+      'report',
+      'files',
+      'load',
+      'campaign',
+    ],
     vitest: ['input', 'scenario', 'run', 'secrets', 'files', 'load', 'campaign', 'test'],
     // A process on real sockets and files.
     real: ['input', 'kernel'],
@@ -95,7 +107,7 @@ const modulesOf = {
     // The bytes of HTTP/2 and gRPC.
     http2: ['trace'],
     // The parts that all programs share: files, sockets, timers, and the interface of a runtime.
-    machine: ['input', 'kernel', 'check', 'system', 'hosting/runs'],
+    machine: ['input', 'kernel', 'check', 'secrets', 'system', 'hosting/runs'],
     // The two runtimes. Neither knows the other.
     node: ['input', 'kernel', 'trace', 'check', 'secrets', 'http2', 'machine', 'system', 'hosting/runs'],
     go: ['input', 'kernel', 'faults', 'check', 'machine', 'system'],
@@ -115,7 +127,18 @@ const modulesOf = {
       'hosting/runs',
     ],
     // Members of clusters, their transport, storage and clients.
-    cluster: ['input', 'kernel', 'check', 'scenario', 'secrets', 'machine', 'node', 'go', 'programs', 'system'],
+    cluster: [
+      'input',
+      'kernel',
+      'check',
+      'scenario',
+      'secrets',
+      'machine',
+      'node',
+      'go',
+      'programs',
+      'system',
+    ],
     // The copies of a scenario's modules for the test for shared state.
     copies: ['kernel', 'search', 'system', 'load', 'campaign', 'node'],
     // Programs that speak Maelstrom's protocol, and its workloads.

@@ -210,10 +210,10 @@ const withoutNode = {
       contents:
         'export const readPrivateFields = () => [], createPrivateFieldReader = () => readPrivateFields, readClosureVariables = () => ({})',
     }))
-    bundler.onResolve({ filter: /\/secrets\/conceal\.js$/ }, () => ({
-      path: 'conceal',
-      namespace: 'no-secrets',
-    }))
+    // Only the reader of failure files needs the filter.
+    bundler.onResolve({ filter: /\/conceal\.js$/ }, ({ importer }) =>
+      importer.endsWith('references.ts') ? undefined : { path: 'conceal', namespace: 'no-secrets' },
+    )
     bundler.onLoad({ filter: /./, namespace: 'no-secrets' }, () => ({
       contents: ['Message', 'Recorded', 'Secrets', 'Part', 'Data', 'Json']
         .map((name) => `export const conceal${name} = (value) => value`)

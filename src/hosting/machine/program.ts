@@ -12,7 +12,7 @@ import { FileSystem } from './files/file-system.js'
 import { WatchedVolume } from './files/watched-volume.js'
 import { Loop } from './loop.js'
 import type { ProgramOptions } from './options.js'
-import { Output } from './output.js'
+import { Output, toLogged } from './output.js'
 import { portable, realCwd } from './portable.js'
 import { RecordOfProgram } from './record.js'
 import type { ProgramMachine, Origin, Runtime } from './runtime.js'
@@ -81,8 +81,8 @@ export class Program implements ProgramMachine, HostHooks, ClientProcess, Hosted
     this.#addresses = new Addresses(env)
     const localhost = localhostOf(effects, options)
     this.#tcp = new Tcp(effects, timers, localhost)
-    const stdout = new Output((text) => this.line('stdout', text))
-    const stderr = new Output((text) => this.line('stderr', text))
+    const stdout = new Output((text, logged) => this.line('stdout', text, logged))
+    const stderr = new Output((text, logged) => this.line('stderr', text, logged))
     this.#output = { stdout, stderr }
     this.#record = RecordOfProgram.of(env, options, () =>
       [stdout, stderr].flatMap(({ rest }) => (rest === '' ? [] : portable(rest))),
@@ -299,10 +299,11 @@ export class Program implements ProgramMachine, HostHooks, ClientProcess, Hosted
     return this.terminate(`exit with code ${this.#lastCode(code)}`)
   }
 
-  line(stream: 'stdout' | 'stderr', text: string): void {
+  line(stream: 'stdout' | 'stderr', text: string, logged = text): void {
     this.#effects.attempt(() => {
       const line = portable(text)
-      this.#effects.env.log(stream === 'stdout' ? line : `! ${line}`)
+      const shown = logged === text ? line : portable(logged)
+      this.#effects.env.log(stream === 'stdout' ? shown : `! ${shown}`)
       this.#record.wrote(line)
     }, undefined)
   }
@@ -371,7 +372,8 @@ export class Program implements ProgramMachine, HostHooks, ClientProcess, Hosted
     try {
       // The log is part of the digest, and a test runner decides the stacks of the modules that it has loaded.
       const text = (isError(error) && !this.sharesModules ? error.stack : undefined) ?? String(error)
-      for (const line of text.split('\n')) this.line('stderr', line)
+      const lines = text.split('\n')
+      toLogged(text, lines).forEach((logged, i) => this.line('stderr', lines[i], logged))
       const reason = portable(isError(error) ? error.message : String(error))
       const mayFail = this.options.mayFail === true || this.#mayStop(error)
       this.#failure = { reason, ...(!mayFail && { error }) }

@@ -36,7 +36,7 @@ export interface ProgramMachine {
   /** Its standard output and standard error. */
   readonly output: Readonly<Record<'stdout' | 'stderr', Output>>
   /** Logs a line that the program has written. */
-  line(stream: 'stdout' | 'stderr', text: string): void
+  line(stream: 'stdout' | 'stderr', text: string, logged?: string): void
   /** Ends the program with this code. */
   exit(code: number): never
   /** Ends the program without a call of `exiting`, as a signal does. */

@@ -81,8 +81,8 @@ export class MaelstromNode extends Program {
     })
   }
 
-  override line(stream: 'stdout' | 'stderr', text: string): void {
-    if (stream === 'stderr') return super.line(stream, text)
+  override line(stream: 'stdout' | 'stderr', text: string, logged?: string): void {
+    if (stream === 'stderr') return super.line(stream, text, logged)
     if (this.effects.over) return
     let message: OutgoingMessage
     try {

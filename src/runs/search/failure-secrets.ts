@@ -47,6 +47,8 @@ export function getConcealedInput<T extends Concealed<RunInput>>(failure: T): T 
 /** Returns the variables that a replay needs. The others occur only in messages. */
 export function listNeededVariables(failure: Concealed<RunInput>): string[] {
   const { parameters, plan, variables = {} } = getConcealedInput(failure)
-  const input = JSON.stringify([parameters, plan], (_, value: unknown) => (typeof value === 'bigint' ? 0 : value))
+  const input = JSON.stringify([parameters, plan], (_, value: unknown) =>
+    typeof value === 'bigint' ? 0 : value,
+  )
   return Object.keys(variables).filter((id) => input.includes(`\${${id}}`) || input.includes(`\${${id}|`))
 }

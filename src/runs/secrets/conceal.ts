@@ -1,7 +1,7 @@
 /** The filter through which all output passes. It replaces the secrets of variables by `${NAME}`, and private values of recordings by placeholders. */
 import { shareAcrossCopies } from '../../engine/input/copies.js'
 import { toNumbers } from './encodings.js'
-import { isDistinctive } from './finder.js'
+import { isDistinctive, replaceMatches } from './finder.js'
 import { type Bytes, mapScalars } from './map-scalars.js'
 import { PrivateText, type PrivateValue } from './private-text.js'
 import { SecretFilter, toName } from './secret-filter.js'
@@ -45,6 +45,13 @@ export const concealSecrets = (text: string): string => getFilter().replace(conc
 
 /** Returns a part of a stream or of a longer text without secrets. It may begin or end within one. */
 export const concealPart = (text: string): string => concealSecrets(`…${text}…`).slice(1, -1)
+
+/** Returns as many lines, without the secrets of variables. A secret may span several of them. */
+export function concealLines(lines: readonly string[]): string[] {
+  const text = lines.join('\n')
+  const matches = getFilter().find(text)
+  return replaceMatches(text, matches, ({ of }, found) => found.replace(/.+/g, () => toName(of))).split('\n')
+}
 
 /** Returns the numbers of bytes, with names in place of their secrets. Returns undefined if they have none. */
 function concealBytes({ text }: Bytes, filter: SecretFilter): (number | string)[] | undefined {

@@ -1,5 +1,5 @@
 /** Finds known texts in another text: as they are, escaped, in encoded bytes, and cut. Escapes and encodings may be nested. */
-import { toBytes } from './encodings.js'
+import { ESCAPES, toBytes } from './encodings.js'
 import { NOTATIONS, type Reading, toEscapedPositions, unescapeText } from './notations.js'
 import { Pieces, type Span } from './pieces.js'
 
@@ -41,9 +41,9 @@ const ORDINARY = /^(?![a-f]+$)[A-Z]?[a-z/_-]*$/
 /** Matches what precedes the password in the bytes of Basic authentication. */
 export const BASIC_USER = /^[\w.@-]*:$/
 
-/** Returns a text as a form, SQL and UTF-8 have it, and as it is left when its surroundings are unescaped. */
+/** Returns a text as JSON, a form, SQL and UTF-8 have it, and as it is left when its surroundings are unescaped. */
 function listSpellings(text: string): Set<string> {
-  const forms = [text, text.replaceAll(' ', '+'), text.replaceAll("'", "''")]
+  const forms = [text, ESCAPES.json(text), text.replaceAll(' ', '+'), text.replaceAll("'", "''")]
   return new Set(
     forms.flatMap((one) => [one, toBytes(one)]).flatMap((one) => [one, unescapeText(one) || one]),
   )

@@ -10,7 +10,7 @@ import {
   replaceMatches,
   type Search,
 } from './finder.js'
-import { isNameOfPassword } from './names.js'
+import { classifyName, isNameOfPassword } from './names.js'
 import { listSecretsOf, type Variable } from './variables.js'
 
 /** A variable with a secret, which is its value or a part of it. */
@@ -27,12 +27,16 @@ const MIN_VARIANT_LENGTH = 8
 const LABEL = /(?:([\w.-]+)["']?\s*[:=]\s*["']?|bearer )$/i
 const MAX_LABEL_LENGTH = 80
 
+/** The keys of a store or a project are no secrets. */
+const isSecretField = (name: string): boolean =>
+  isNameOfPassword(name) || (classifyName(name) === 'secret' && !/key$/i.test(name))
+
 /** Measures a word that is a secret only after a label, in a URL, in Basic authentication, or as the only content of bytes. */
 function measureLabelled(whole: string, at: number, word: string, isBytes: boolean): number {
   const [before, next] = [whole.slice(Math.max(0, at - MAX_LABEL_LENGTH), at), whole.charAt(at + word.length)]
   const [label, name = 'token'] = LABEL.exec(before) ?? []
   const isSecret =
-    (label !== undefined && isNameOfPassword(name) && !/[\w-]/.test(next)) ||
+    (label !== undefined && isSecretField(name) && !/[\w-]/.test(next)) ||
     (next === '@' && /\/\/[^\s/:@]*:$/.test(before)) ||
     (isBytes && next === '' && (at === 0 || BASIC_USER.test(before)))
   return isSecret ? word.length : 0
@@ -85,7 +89,7 @@ export class SecretFilter extends Finder<Secret> {
   /** @param field - the name of the text's field, which may label it as a secret */
   findInField(text: string, field: string, search: Search<Secret> = {}): Match<Secret>[] {
     const of = this.secrets.get(text)
-    const isLabelled = of !== undefined && isNameOfPassword(field) && search.isWanted?.(of) !== false
+    const isLabelled = of !== undefined && isSecretField(field) && search.isWanted?.(of) !== false
     return isLabelled ? [{ of, from: 0, to: text.length }] : this.find(text, search)
   }
 

@@ -53,6 +53,7 @@ require('http').createServer((request, response) => {
   const { BILLING_ACCOUNT, LOGIN, SIGNING_KEY, LOADED_SECRET, PARTNER } = process.env
   const all = JSON.stringify([request.headers.authorization, request.url, BILLING_ACCOUNT, LOGIN, SIGNING_KEY, LOADED_SECRET, PARTNER])
   console.log('test request at 3000:', all)
+  if (SIGNING_KEY) console.log('[\\n' + [...Buffer.from(SIGNING_KEY)].map((byte) => '+  ' + byte).join(',\\n') + '\\n]')
   if (++charges === 3) throw new Error('charged again for ' + all)
   response.end(all)
 }).listen(3000)`
@@ -194,6 +195,7 @@ describe('secrets of variables', () => {
     await host.end()
     const traced = await project.seedbed(`replay ${file} --trace 100 ${FILES}`)
     expect(traced.text).toContain('test request at 3000')
+    for (const text of [traced.text, project.read('r.html')]) expect(text).not.toMatch(/\+ +102,/)
     expect(JSON.parse((await project.seedbed(`replay ${file} --json`)).stdout)).toMatchObject({
       sameDigest: true,
     })

@@ -27,7 +27,7 @@ export interface Parts {
   readonly main: Incarnation
   fileSystem(): FileSystem
   readonly replacements: Replacements | undefined
-  line(stream: 'stdout' | 'stderr', text: string): void
+  line(stream: 'stdout' | 'stderr', text: string, logged?: string): void
 }
 
 /** The options that a `Worker` passes to its thread. */
@@ -119,7 +119,10 @@ export class Thread implements Incarnation {
     this.tcp = this.tcpOf(main.tcp)
     const ofProgram = main.globals.process as NodeJS.Process
     const outputTo = (stream: 'stdout' | 'stderr'): Output =>
-      new Output((text) => void (this.effects.over || start.takes(stream, text) || parts.line(stream, text)))
+      new Output(
+        (text, logged) =>
+          void (this.effects.over || start.takes(stream, text) || parts.line(stream, text, logged)),
+      )
     const process = (this.process = processOf({
       ...start,
       pid: ofProgram.pid,
