@@ -242,6 +242,12 @@ export class Instance implements StoreHost {
     this.waiters.serve()
   }
 
+  /** Ends an event. With `appendfsync always`, the file is flushed before the responses are sent. */
+  endEvent(): void {
+    this.store.releaseClock()
+    this.file?.atRest()
+  }
+
   rewriteFile(): void {
     this.file?.rewrite(this.snapshot())
   }

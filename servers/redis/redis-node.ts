@@ -93,11 +93,11 @@ export class RedisNode extends ServerProcess implements Machine {
   /** Writes the data of set-up steps to the disk, whatever the save points are. */
   afterSetUp(): void {
     this.#server.snapshots.save()
+    this.#server.endEvent()
   }
 
   protected override settle(): void {
-    // The file is flushed before the answers are sent, if `appendfsync` is `always`.
-    this.#server.file?.atRest()
+    this.#server.endEvent()
   }
 
   connect({ host, port }: Master, handler: UplinkHandler): Uplink | undefined {

@@ -32,7 +32,7 @@ export const noReplicas = (): RedisError => new RedisError('NOREPLICAS Not enoug
 
 const DATABASES = 16
 
-/** The data of a server. Everything between two calls of `commit` is one change, during which the clock stands still. */
+/** The data of a server. Everything between two calls of `commit` is one change. The clock stands still during it, but never beyond an event. */
 export class Store implements Surroundings {
   readonly databases: readonly Keyspace[]
   repeats = false
@@ -58,6 +58,11 @@ export class Store implements Surroundings {
 
   now(): number {
     return (this.at ??= this.host.now())
+  }
+
+  /** Lets the clock run again. Work outside commands, such as a snapshot, reads it without a `commit`. */
+  releaseClock(): void {
+    this.at = undefined
   }
 
   random(): number {

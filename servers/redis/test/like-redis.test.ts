@@ -95,6 +95,14 @@ describe.skipIf(!present)('compared with Redis itself', () => {
     await compare(all, '3')
   })
 
+  it('when keys expire after a snapshot, while no command arrives', async () => {
+    const lines = [
+      ...['CONFIG SET save "1 1"', 'SET old v PX 1400', 'SET kept v EX 100', 'BLPOP none 1.7'],
+      ...['SET old w NX PX 400', 'GET old', 'TTL kept', 'DBSIZE', 'CONFIG SET save ""'],
+    ]
+    await compare(lines.map(wordsOf))
+  })
+
   it('when several clients interact', async () => {
     const play = async (server: RedisServer, talk: string): Promise<unknown> => {
       const clients = new Map([['admin', await server.connect()]])

@@ -66,13 +66,16 @@ describe('redis', () => {
     expect(await left(options)).toEqual(expected)
   })
 
-  it('lets keys expire by the clock of its node', async () => {
+  it.each([{}, { save: '1 1' }])('with %j lets keys expire by the clock of its node', async (options) => {
     const asked: Asked[] = [
       [100, 'redis', 'set', 'lock', 'mine', 'PX', '1000', 'NX'],
       [500, 'redis', 'set', 'lock', 'yours', 'PX', '1000', 'NX'],
       [1500, 'redis', 'set', 'lock', 'yours', 'PX', '1000', 'NX'],
+      // A snapshot was written at 2 s.
+      [6000, 'redis', 'set', 'lock', 'mine', 'PX', '1000', 'NX'],
+      [6500, 'redis', 'set', 'lock', 'yours', 'PX', '1000', 'NX'],
     ]
-    expect(await answers({ redis: {} }, asked)).toEqual(['OK', null, 'OK'])
+    expect(await answers({ redis: options }, asked)).toEqual(['OK', null, 'OK', 'OK', null])
   })
 
   it('says which commands it lacks', async () => {

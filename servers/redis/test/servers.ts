@@ -116,6 +116,7 @@ export class SimulatedRedis implements RedisServer {
     this.timers.delete(next)
     this.now = Math.max(this.now, next.at)
     next.act()
+    this.server.endEvent()
     return true
   }
 }
