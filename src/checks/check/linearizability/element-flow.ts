@@ -27,7 +27,8 @@ export class ElementFlow {
       if (!kinds.get(kind)?.push(operation)) kinds.set(kind, [operation])
     }
     const splitter = new JoinedTextSplitter([...kinds.values()].flatMap(listDistinctColumns).flat())
-    const responses = new Map(operations.map((one) => [one, splitter.split(listLeaves(one.output))]))
+    const answered = operations.filter(({ outcome }) => outcome === 'ok')
+    const responses = new Map(answered.map((one) => [one, splitter.split(listLeaves(one.output))]))
     const outputs = new Set<unknown>()
     for (const [operation, leaves] of responses) {
       // A response may repeat its own request.
@@ -83,7 +84,7 @@ function listDistinctColumns(operations: readonly Operation[]): unknown[][] {
 }
 
 /** Finds values in strings that join them, with any separator or none. The longest match counts, so `c1-10` does not contain `c1-1`. */
-class JoinedTextSplitter {
+export class JoinedTextSplitter {
   private readonly values: ReadonlyMap<string, unknown>
   private readonly lengths: readonly number[]
 
@@ -111,11 +112,16 @@ class JoinedTextSplitter {
   }
 }
 
+/** Returns the items or fields of a value, or undefined if it has none or is too deep. */
+export function listParts(value: unknown, depth: number): unknown[] | undefined {
+  if (typeof value !== 'object' || value === null || depth >= MAX_DEPTH || ArrayBuffer.isView(value))
+    return undefined
+  return Symbol.iterator in value ? [...(value as Iterable<unknown>)] : Object.values(value)
+}
+
 /** Returns the strings and numbers in a value. */
-function listLeaves(value: unknown, depth = 0, leaves: unknown[] = []): unknown[] {
+export function listLeaves(value: unknown, depth = 0, leaves: unknown[] = []): unknown[] {
   if (typeof value === 'string' || typeof value === 'number' || typeof value === 'bigint') leaves.push(value)
-  else if (typeof value === 'object' && value !== null && depth < MAX_DEPTH && !ArrayBuffer.isView(value))
-    for (const part of Symbol.iterator in value ? (value as Iterable<unknown>) : Object.values(value))
-      listLeaves(part, depth + 1, leaves)
+  else for (const part of listParts(value, depth) ?? []) listLeaves(part, depth + 1, leaves)
   return leaves
 }

@@ -4,15 +4,28 @@ import { isModelError, type Model } from '../model.js'
 import { toCacheKey } from '../values.js'
 import { decidePartition, isLegalOrder } from './decide.js'
 import { ElementFlow } from './element-flow.js'
-import { followObservedOrder } from './observed-order.js'
+import { Observations } from './observations.js'
+import { type Assumptions, followObservedOrder } from './observed-order.js'
+import { searchLinearization } from './search.js'
+import { buildSearchProblem } from './search-problem.js'
 import { findSimilarModel } from './similar-model.js'
+import { findLate } from './strict.js'
 
 /** The steps for all guesses of one history: a base, and an amount for each operation. */
 const BASE_STEPS = 20_000
 const STEPS_PER_OPERATION = 100
 
-/** The steps for following the order that responses show, for each operation. It rarely has to go back. */
-const FOLLOWING_STEPS_PER_OPERATION = 10
+/** Each attempt to follow the observed order gets the steps divided by this. It rarely has to go back. */
+const FOLLOWING_SHARE = 10
+
+/** The attempts to follow the observed order, the most likely first. */
+const ASSUMPTIONS: readonly Assumptions[] = [
+  { listing: 'oldest-first' },
+  { listing: 'newest-first' },
+  {},
+  { listing: 'oldest-first', areEarly: true },
+  { listing: 'oldest-first', areDistinct: true },
+]
 
 export interface Guess {
   readonly steps: number
@@ -27,15 +40,18 @@ export interface Guess {
  * which for a queue or a map is much later, and it then tries all combinations of the choices in between.
  *
  * A guess can only prove that a history is linearizable: its order counts if the model accepts every step of it.
+ *
+ * @param searched - the steps that the general search has taken in vain. The guesses may take as many
  */
 export function guessOrder(
   history: readonly Operation[],
   model: Model,
   budget: number,
   memory: number,
+  searched = 0,
 ): Guess {
   const operations = history.filter(({ outcome }) => outcome !== 'fail')
-  const most = Math.min(budget, BASE_STEPS + STEPS_PER_OPERATION * operations.length)
+  const most = Math.min(budget, Math.max(searched, BASE_STEPS + STEPS_PER_OPERATION * operations.length))
   if (most < 2 * operations.length) return { steps: 0 }
   const guesser = new OrderGuesser(operations, model, most, memory)
   let order: readonly Operation[] | undefined
@@ -70,35 +86,46 @@ class OrderGuesser {
       const accepted = this.confirm(order?.map((operation) => similar.originals.get(operation)!))
       if (accepted) return accepted
     }
-    const observed = this.follow(flow, false) ?? this.follow(flow, true)
+    const observed = this.follow()
     if (observed) return observed
     const originals = flow.guessOutcomes()
-    const likely = [...originals.keys()]
-    const restore = (order: readonly Operation[] | undefined): Operation[] | undefined =>
-      order?.map((operation) => originals.get(operation)!)
-    for (const [field, parts] of splitByFields(likely, flow.kindOf)) {
+    for (const [field, parts] of splitByFields([...originals.keys()], flow.kindOf)) {
       const orders = parts.map((part) => this.solve(part, model))
       const solved = orders.filter((order) => order !== undefined)
       if (solved.length === parts.length) {
-        const accepted = this.confirm(restore(mergeOrders(solved)))
+        const accepted = this.confirm(mergeOrders(solved).map((operation) => originals.get(operation)!))
         if (accepted) return accepted
       } else if (2 * solved.length >= parts.length)
         this.advice ??= `If operations with different "${field}" are independent, as in kv(), give the model a partition function, which is much faster`
     }
-    const isEasier =
-      likely.length < operations.length || likely.some((operation, i) => operation !== operations[i])
-    return isEasier ? this.confirm(restore(this.solve(likely, model))) : undefined
+    return this.deepen()
   }
 
-  private follow(flow: ElementFlow, isNewestFirst: boolean): readonly Operation[] | undefined {
-    if (flow.inserted.size === 0) return undefined
-    const most = Math.min(
-      (this.budget - this.steps) / 4,
-      1000 + FOLLOWING_STEPS_PER_OPERATION * flow.operations.length,
-    )
-    const { order, steps } = followObservedOrder(flow, this.model, isNewestFirst, most)
-    this.steps += steps
-    return this.confirm(order)
+  /** Searches the orders in which no unanswered operation takes effect, then those with one, and so on. This needs no hints. */
+  private deepen(): readonly Operation[] | undefined {
+    const problem = buildSearchProblem(this.operations, this.model)
+    const unanswered = problem.crashed.reduce((sum, { operations }) => sum + operations.length, 0)
+    for (let maxEffects = 0; maxEffects < unanswered; maxEffects++) {
+      const decision = searchLinearization({ ...problem, maxEffects }, this.budget - this.steps, this.memory)
+      this.steps += decision.steps
+      if (decision.verdict === 'ok') return this.confirm(decision.order())
+      if (decision.verdict === 'unknown') break
+    }
+    return undefined
+  }
+
+  private follow(): readonly Operation[] | undefined {
+    const { model } = this
+    const operations = this.operations.toSorted((a, b) => a.invoked - b.invoked)
+    const observations = new Observations(operations, model)
+    for (const assumptions of ASSUMPTIONS) {
+      const most = Math.min(this.budget - this.steps, this.budget / FOLLOWING_SHARE)
+      const { order, steps } = followObservedOrder(operations, model, observations, assumptions, most)
+      this.steps += steps
+      const accepted = this.confirm(order)
+      if (accepted) return accepted
+    }
+    return undefined
   }
 
   /** Each attempt gets half of the remaining steps, so that a wrong guess leaves some for the next. */
@@ -125,6 +152,10 @@ function agreesWithRealTime(order: readonly Operation[], operations: readonly Op
   return (
     placed.size === order.length &&
     keepsTies(order, findTies(operations)) &&
+    findLate(
+      order,
+      operations.filter(({ isBounded }) => isBounded),
+    ) === undefined &&
     operations.every((operation) => operation.outcome !== 'ok' || placed.has(operation)) &&
     order.every(({ invoked, outcome, completed }) => {
       latest = Math.max(latest, invoked)
@@ -158,7 +189,7 @@ function* splitByFields(
 const MAX_FIELDS = 8
 
 /** Merges the linearizations of parts. Each operation takes effect as early as its own order allows, which keeps the order in real time. */
-function mergeOrders(orders: readonly (readonly Operation[])[]): Operation[] {
+export function mergeOrders(orders: readonly (readonly Operation[])[]): Operation[] {
   const points = orders.flatMap((order) => {
     let at = -Infinity
     return order.map((operation) => ({ operation, at: (at = Math.max(at, operation.invoked)) }))

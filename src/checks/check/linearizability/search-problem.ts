@@ -35,6 +35,8 @@ export interface SearchProblem {
   readonly register?: RegisterClassifier
   /** Operations with unknown outcome, grouped by equal input, in order of invocation. It makes no difference which operation of a group took effect. */
   readonly crashed: readonly UnknownOutcomeGroup[]
+  /** The number of these operations that may take effect. Default: all. With a limit, a violation proves nothing. */
+  readonly maxEffects?: number
 }
 
 interface UnknownOutcomeGroup {

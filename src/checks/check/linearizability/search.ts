@@ -32,6 +32,8 @@ class LinearizationSearch {
   private frontier = 0
   private state: number
   private steps = 0
+  /** The number of further operations with unknown outcome that may be placed. */
+  private effectsLeft: number
 
   // The candidate linearization, as a stack of "moves". Completed operation i is stored as i. An operation with unknown outcome is stored
   // as -1 - g, where g is its index in `problem.crashed`.
@@ -60,6 +62,7 @@ class LinearizationSearch {
     const { model, classes, crashed } = problem
     let capacity = n + 1
     for (const { operations } of crashed) capacity += operations.length
+    this.effectsLeft = problem.maxEffects ?? capacity
     this.placed = new Uint8Array(n)
     this.mask = new Int32Array((problem.slots + 31) >>> 5)
     this.crashedUsed = new Int32Array(crashed.length)
@@ -219,7 +222,7 @@ class LinearizationSearch {
       }
       cursor = n + 1
     }
-    for (let g = cursor - n - 1; g < crashed.length; g++) {
+    for (let g = cursor - n - 1; g < crashed.length && this.effectsLeft > 0; g++) {
       const group = crashed[g]
       // The groups are sorted by their first invocation.
       if (group.availableFrom[0] > this.frontier) break
@@ -309,6 +312,7 @@ class LinearizationSearch {
   private placeCrashed(g: number, after: number): void {
     this.push(-1 - g, 0)
     this.crashedUsed[g]++
+    this.effectsLeft--
     this.visited.useCrashed(g)
     this.foresight?.crashedChanged(this.problem.crashed[g].classId, -1)
     this.state = this.foresight ? this.foresight.settle(after) : after
@@ -337,6 +341,7 @@ class LinearizationSearch {
     if (move < 0) {
       const g = -1 - move
       this.crashedUsed[g]--
+      this.effectsLeft++
       this.visited.undoCrashed()
       this.foresight?.crashedChanged(this.problem.crashed[g].classId, 1)
       return move

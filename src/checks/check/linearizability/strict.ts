@@ -80,7 +80,7 @@ export function decideStrictly(
 }
 
 /** Returns the first of the bounded operations that an order places after an operation that was invoked after its end. */
-function findLate(order: readonly Operation[], bounded: readonly Operation[]): Operation | undefined {
+export function findLate(order: readonly Operation[], bounded: readonly Operation[]): Operation | undefined {
   const candidates = new Set(bounded)
   let latest = -Infinity
   return order.find((one, i) => {

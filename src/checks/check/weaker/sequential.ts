@@ -2,6 +2,8 @@ import { prepareHistory } from '../prepare-history.js'
 import { parseOptions, STEP_BUDGET_OPTION } from '../../../engine/input/parse-options.js'
 import type { Operation } from '../../history/operation.js'
 import { callModelStep, assertKnownOperations, type Model } from '../model.js'
+import { partitionHistory } from '../linearizability/check-linearizability.js'
+import { guessOrder, mergeOrders } from '../linearizability/guess-order.js'
 import { adaptToNullElements } from '../linearizability/null-elements.js'
 import type { Verdict } from '../linearizability/result.js'
 import { searchWithModel } from '../own-model/own-model.js'
@@ -52,9 +54,46 @@ export function checkSequentialConsistency<S, I, O>(
   const { history, model: prepared } = prepareHistory(operations, model)
   return searchWithModel(prepared, history, budget, (single, steps) => {
     assertKnownOperations(history, single)
-    return new SequentialOrderSearch(history, adaptToNullElements(single, history)).run(steps, memory)
+    const search = (most: number): SequentialResult =>
+      new SequentialOrderSearch(history, adaptToNullElements(single, history)).run(most, memory)
+    const short = Math.min(steps, STEPS_BEFORE_GUESS + 2 * history.length)
+    if (short === steps || history.every(({ outcome }) => outcome === 'ok' || outcome === 'fail'))
+      return search(steps)
+    const first = search(short)
+    if (first.verdict !== 'unknown') return first
+    return guessLinearization(history, single, steps, memory) ?? search(steps)
   })
 }
+
+/** With unanswered operations, an order is guessed after this many steps, plus two for each operation. */
+const STEPS_BEFORE_GUESS = 1_000
+
+/** A linearization is sequentially consistent if it keeps the order of each process. Real time makes it far easier to find. */
+function guessLinearization(
+  history: readonly Operation[],
+  model: Model,
+  budget: number,
+  megabytes: number,
+): SequentialResult | undefined {
+  const orders: (readonly Operation[])[] = []
+  let steps = 0
+  for (const { operations } of partitionHistory(history, model)) {
+    const guess = guessOrder(operations, model, budget - steps, megabytes * MEGABYTE)
+    if (!guess.order) return undefined
+    steps += guess.steps
+    orders.push(guess.order)
+  }
+  const order = mergeOrders(orders)
+  const latest = new Map<string | number, Operation>()
+  for (const operation of order) {
+    const before = latest.get(operation.process)
+    if (!before || compareInvocations(before, operation) < 0) latest.set(operation.process, operation)
+    else if (operation.outcome === 'ok') return undefined
+  }
+  return { verdict: 'ok', steps, order }
+}
+
+const compareInvocations = (a: Operation, b: Operation): number => a.invoked - b.invoked || a.id - b.id
 
 /**
  * The operations of one process, in order. An operation with unknown outcome forms its own sequence, and has to wait for `after` operations of
@@ -86,7 +125,7 @@ class SequentialOrderSearch {
   ) {
     this.split = operations.every(({ input }) => model.partition?.(input) !== undefined)
     const processes = new Map<string | number, Operation[]>()
-    for (const operation of [...operations].sort((a, b) => a.invoked - b.invoked || a.id - b.id)) {
+    for (const operation of [...operations].sort(compareInvocations)) {
       if (operation.outcome === 'fail') continue
       const own = processes.get(operation.process) ?? []
       processes.set(operation.process, own)
