@@ -1,6 +1,6 @@
 import type { Operation } from '../history/operation.js'
 
-const VERDICT_PHRASES = { ok: 'ok', violation: 'a violation', unknown: 'undecided' } as const
+export const VERDICT_PHRASES = { ok: 'ok', violation: 'a violation', unknown: 'undecided' } as const
 
 /**
  * Calls a checker that depends on real time. If the lines and the timestamps of a file order its events differently, a verdict must hold

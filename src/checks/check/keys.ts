@@ -1,9 +1,11 @@
-/** The field `key` of an input names the object that the operation uses. Models and checkers of one object check each key separately. */
+/** The field `key` of an input may name the object that the operation uses. Models and checkers of one object then check each key separately. */
 import { InputError, formatValue } from '../../engine/input/index.js'
+import { declaresObjectKeys } from '../history/object-keys.js'
 import type { Operation } from '../history/operation.js'
+import { VERDICT_PHRASES } from './both-orders.js'
 import { assertKnownOperations, deriveModel, type Model } from './model.js'
 import { isBuiltInModel } from './own-model/own-model.js'
-import { toCacheKey, toKeyName, toMapKey } from './values.js'
+import { instanceKey, toCacheKey, toKeyName, toMapKey } from './values.js'
 
 const getKeyOfInput = (input: unknown): unknown => (input as { key?: unknown } | null)?.key
 
@@ -75,4 +77,63 @@ export function separateKeys(history: readonly Operation[], model: Model): Model
   return deriveModel(model, {
     partition: (input) => `${toKeyName(getKeyOfInput(input))}/${toKeyName(model.partition!(input))}`,
   })
+}
+
+/** The line that makes a model check each key separately. The command replaces it by its option. */
+export const PARTITION_ADVICE = 'pass the model as { ...model, partition: (input) => input.key }'
+
+/**
+ * Calls a checker of one object. Unless the model or the file says that keys name objects, the verdict must also hold without the keys,
+ * because they may be something else, such as request ids.
+ *
+ * @param model - undefined for a checker that has none. It has no place for such a statement, so its pass also counts if different
+ * requests share a key
+ * @param check - its second argument is the result with keys, when it is called without them
+ * @param explain - returns the fields that give the reason for the verdict `unknown`
+ */
+export function checkWithAndWithoutKeys<
+  T extends Operation,
+  R extends { verdict: keyof typeof VERDICT_PHRASES },
+>(
+  history: readonly T[],
+  model: Model | undefined,
+  check: (history: readonly T[], byKey?: R) => R,
+  explain: (reason: string) => Partial<NoInfer<R>>,
+): R {
+  const byKey = check(history)
+  if (byKey.verdict === 'unknown' || !hasUndeclaredKeys(history, model)) return byKey
+  if (byKey.verdict === 'ok' && model === undefined && sharesKeys(history)) return byKey
+  let verdict: R['verdict'] = 'unknown'
+  try {
+    ;({ verdict } = check(history.map(removeKey), byKey))
+  } catch {
+    // The checker may reject the history of one object, as when two keys get the same value.
+  }
+  if (verdict === byKey.verdict) return byKey
+  const reason =
+    `the history is ${VERDICT_PHRASES[byKey.verdict]} if the field key names an object, but ${VERDICT_PHRASES[verdict]} if all operations use one object. ` +
+    `If key means something else, such as a request id, rename the field. If it names an object, ${model ? PARTITION_ADVICE : 'check the operations of each key separately'}`
+  return { ...byKey, verdict: 'unknown', ...explain(reason) }
+}
+
+function hasUndeclaredKeys(history: readonly Operation[], model: Model | undefined): boolean {
+  if ((model?.name === 'kv' && model.partition) || !history.some(hasKey) || declaresObjectKeys(history))
+    return false
+  const requests = history.filter(hasKey)
+  return model ? separateKeys(requests, model) !== model : groupByKey(requests).length > 1
+}
+
+/** Returns whether a key occurs in more than one request and its retries. */
+function sharesKeys(history: readonly Operation[]): boolean {
+  const identify = ({ id, input, outcome }: Operation): unknown =>
+    outcome === 'ok' && (input as { f?: unknown }).f === 'read' ? id : instanceKey(input)
+  return groupByKey(history.filter(hasKey)).some((group) =>
+    group.some((one) => identify(one) !== identify(group[0])),
+  )
+}
+
+function removeKey<T extends Operation>(operation: T): T {
+  if (!hasKey(operation)) return operation
+  const { key: _, ...input } = operation.input as Record<string, unknown>
+  return { ...operation, input }
 }

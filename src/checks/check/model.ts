@@ -41,9 +41,10 @@ export interface Model<S = any, I = any, O = any> {
   /**
    * Returns the part of the state that this operation uses, for models with independent parts (the keys of a store). A history is
    * linearizable exactly if each part of it is (Herlihy and Wing 1990, theorem 1), and parts are far cheaper to check. `undefined` means
-   * the whole state: a history with such an operation is not split.
+   * the whole state: a history with such an operation is not split. To say that the field `key` names an object of a built-in model, write
+   * `{ ...register(), partition: (input) => input.key }`.
    */
-  partition?(input: I): string | number | undefined
+  partition?(input: I & { readonly key?: string | number }): string | number | undefined
 
   /** Returns a string or number that is equal only for equal states. Default: the value itself; for objects, a key of their structure. */
   identity?(state: S): string | number

@@ -43,7 +43,7 @@ import { copyData, findDifference, serializeData } from '../../../src/checks/che
 import { ExactStateKeys } from '../../../src/checks/check/own-model/exact-key.js'
 import { formatHistoryValue, toMapKey, valueKey } from '../../../src/checks/check/values.js'
 import { formatEventValue } from '../../../src/checks/history/import/history-event.js'
-import type { Operation } from '../../../src/checks/history/index.js'
+import { historyLines, readHistory, type Operation } from '../../../src/checks/history/index.js'
 import { formatValue } from '../../../src/engine/input/index.js'
 import { isSameData } from '../../../src/engine/input/same-data.js'
 import { showValue } from '../../../src/engine/input/show-value.js'
@@ -541,27 +541,56 @@ describe('keys', () => {
       )
   })
 
-  it('give no ok if they may be request ids', () => {
-    const withKeys = (f: string, initial: unknown, ...keys: string[]) =>
-      toHistory([
-        [{ f, key: 'a', value: 1 }],
-        ...keys.map((key) => [{ f: 'read', key }, key === 'a' ? 1 : initial] as never),
-      ])
-    expect(checkLinearizability(withKeys('write', null, 'b'), register())).toMatchObject({
-      verdict: 'unknown',
-      undecided: expect.stringContaining('request id'),
-    })
-    expect(checkLinearizability(withKeys('write', null, 'b', 'a'), register()).verdict).toBe('ok')
-    expect(checkCounterBounds(withKeys('add', 0, 'b') as never).verdict).toBe('unknown')
+  /** A write of 1 with the key `a`, and reads that see it only with the same key. */
+  const withKeys = (f: string, initial: unknown, ...keys: string[]) =>
+    toHistory([
+      [{ f, key: 'a', value: 1 }],
+      ...keys.map((key) => [{ f: 'read', key }, key === 'a' ? 1 : initial] as never),
+    ])
+
+  it.each([checkLinearizability, checkSequentialConsistency, checkCausalConsistency, checkSessionGuarantees])(
+    'decide nothing unless the model says that they name objects: $name',
+    (check: (history: Operation[], model: Model) => { verdict: string }) => {
+      const byKey: Model = { ...register(), partition: (input) => input.key }
+      const retry: Call = [{ f: 'write', key: 'a', value: 1 }]
+      const shared = toHistory([retry, [{ f: 'read', key: 'b' }, 1]])
+      const retried = toHistory([retry, [{ f: 'read', key: 'b' }, null]]).flatMap((one) =>
+        one.id === 0 ? [{ ...one, id: 2, process: 1, outcome: 'info' as const }, one] : one,
+      )
+      const histories = [withKeys('write', null, 'b'), withKeys('write', null, 'b', 'a'), shared]
+      for (const history of [...histories, ...(check === checkLinearizability ? [retried] : [])])
+        expect(check(history, register())).toMatchObject({
+          verdict: 'unknown',
+          undecided: expect.stringMatching(/request id.*partition: \(input\) => input\.key/),
+        })
+      expect(histories.map((history) => check(history, byKey).verdict)).toEqual(['ok', 'ok', 'violation'])
+      expect(check(withKeys('write', 2, 'b'), register()).verdict).toBe('violation')
+    },
+  )
+
+  it('name objects in a file with independent keys', () => {
+    const lines = [...historyLines(withKeys('write', null, 'b', 'a'), 'json')]
+    const verdicts = [false, true].map(
+      (independent) => checkLinearizability(readHistory(lines, { independent }), register()).verdict,
+    )
+    expect(verdicts).toEqual(['unknown', 'ok'])
+  })
+
+  it('give no ok without a model if they may be request ids', () => {
+    const lost = withKeys('add', 0, 'b')
+    expect(checkCounterBounds(lost as never).verdict).toBe('unknown')
+    expect(
+      checkCounterBounds([{ ...lost[0], id: 2, process: 1, outcome: 'info' }, ...lost] as never).verdict,
+    ).toBe('unknown')
     expect(checkCounterBounds(withKeys('add', 0, 'b', 'a') as never).verdict).toBe('ok')
   })
 
   it.each([counterBounds({ initial: 0 }), linearizable(counter())])(
-    'are named in a violation of $name if they may be request ids',
+    'fail no correct counter with $name if they are request ids',
     async (check) => {
-      const messageWith = async (keyOf: (n: number) => string, step: number) => {
+      const runWith = (keyOf: (n: number) => string, step: number) => {
         let total = 0
-        const { violations } = await run(
+        return run(
           scenario({
             name: 'keyed',
             servers: services({
@@ -578,10 +607,13 @@ describe('keys', () => {
           }),
           { seed: 0 },
         )
-        return violations[0].message
       }
-      expect(await messageWith((n) => `r${n}`, 1)).toContain('such as a request id')
-      expect(await messageWith(() => 'a', 2)).not.toContain('request id')
+      expect(await runWith((n) => `r${n}`, 1)).toMatchObject({
+        verdict: 'undecided',
+        undecided: [expect.stringContaining('such as a request id, rename the field')],
+      })
+      expect((await runWith((n) => `r${n}`, 2)).verdict).toBe('fail')
+      expect((await runWith(() => 'a', 2)).violations[0].message).not.toContain('request id')
     },
   )
 
@@ -598,7 +630,8 @@ describe('keys', () => {
         'operation 1: expected a field key',
       )
       expect(check(withKeys([1], [1], [1]), register()).verdict).toBe('ok')
-      expect(check(withKeys([1], [1], [2]), register()).verdict).toBe(
+      const byKey: Model = { ...register(), partition: (input) => input.key }
+      expect(check(withKeys([1], [1], [2]), byKey).verdict).toBe(
         check === checkConvergence ? 'unknown' : 'violation',
       )
     },

@@ -123,6 +123,56 @@ it('EDN has NaN and the infinities as symbols', () => {
   expect(readHistory(lines)[0].input).toEqual({ f: 'put', value: ['NaN', 'Infinity', '-Infinity'] })
 })
 
+const write = (value: unknown, format: 'json' | 'edn', field: 'input' | 'output' = 'input'): string[] => [
+  ...historyLines([{ ...history[1], [field]: field === 'input' ? { f: 'put', value } : value }], format),
+]
+
+class Secret {
+  readonly #value = 1
+  get value(): number {
+    return this.#value
+  }
+}
+const cycle: unknown[] = []
+cycle.push(cycle)
+
+it.each(['json', 'edn'] as const)(
+  '%s rejects values that it cannot hold, and names their place',
+  (format) => {
+    const values = [new Map([[1, 2]]), new Date(1), /a/, new Error('a'), new URL('http://a/'), new Secret()]
+    const others = [1n, () => 1, Symbol('a'), [undefined], cycle, Float64Array.of(1)]
+    for (const value of [
+      ...values,
+      ...others,
+      ...(format === 'json' ? [NaN, -Infinity, new Set([1])] : []),
+    ]) {
+      expect(() => write({ at: value }, format)).toThrow(
+        /^operation 1: input\.value\.at\S* must be a value that (JSON|EDN) can hold/,
+      )
+      expect(() => write([value], format, 'output')).toThrow('operation 1: output[0]')
+    }
+    expect(() => [...historyLines([{ ...history[0], input: { f: 'put', type: 'a' } }], format)]).toThrow(
+      'input.type',
+    )
+  },
+)
+
+it.each(['json', 'edn'] as const)(
+  '%s holds instances, bytes, any name and any reason for an error',
+  (format) => {
+    const point = new (class {
+      readonly x = Buffer.of(1, 255)
+      toJSON = undefined
+    })()
+    expect(readHistory(write(point, format))[0].input).toEqual({ f: 'put', value: { x: '0x01ff' } })
+    const lines = [
+      ...historyLines([{ ...history[3], input: { f: 'add up' }, output: new Error('gone') }], format),
+    ]
+    expect(readHistory(lines)[0].input).toEqual({ f: 'add up' })
+    expect(lines[1]).toContain('"gone"')
+  },
+)
+
 it('the field abandoned of a file must be a boolean', () => {
   const lines = [...historyLines([{ ...history[3], isAbandoned: true }], 'json')]
   const read = (text: string) => readHistory(lines.map((line) => line.replace(':true', `:${text}`)))[0]

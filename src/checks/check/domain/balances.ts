@@ -10,7 +10,6 @@ import {
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
 import { getKey, groupByKey } from '../keys.js'
-import { hasOnlyUniqueKeys, UNIQUE_KEYS_REASON } from '../unique-keys.js'
 import { formatHistoryValue } from '../values.js'
 import {
   assertOperationNames,
@@ -22,7 +21,13 @@ import {
   parseCheckOptions,
   type Problem,
 } from './history-check.js'
-import { checkInRealTime, fillEmptyResponses, mergeResults, splitByKey } from './prepare.js'
+import {
+  checkMeaningsOfKey,
+  checkInRealTime,
+  fillEmptyResponses,
+  mergeResults,
+  splitByKey,
+} from './prepare.js'
 
 /** Options of {@link checkBank}. @public */
 export interface BankOptions {
@@ -56,12 +61,12 @@ export function checkBank(
 ): DomainResult<'wrong-total' | 'negative-balance' | 'wrong-accounts'> {
   history = selectDataOperations(history, { timed: false })
   parseOptions('checkBank', options, BANK_OPTIONS)
-  // The key of a transfer may name an account, so only the reads tell banks apart.
-  const reads = fillEmptyResponses(history, 'read', {}).filter(
-    ({ input, outcome }) => input.f === 'read' && outcome === 'ok',
-  )
-  const banks = reads.every((read) => getKey(read) !== undefined) ? groupByKey(reads) : [reads]
-  return mergeResults(banks.map((ofBank) => judgeBank(ofBank, options)))
+  return checkMeaningsOfKey(fillEmptyResponses(history, 'read', {}), (some) => {
+    // The key of a transfer may name an account, so only the reads tell banks apart.
+    const reads = some.filter(({ input, outcome }) => input.f === 'read' && outcome === 'ok')
+    const banks = reads.every((read) => getKey(read) !== undefined) ? groupByKey(reads) : [reads]
+    return mergeResults(banks.map((ofBank) => judgeBank(ofBank, options)))
+  })
 }
 
 function judgeBank(
@@ -154,14 +159,9 @@ export function checkCounterBounds(
   parseOptions('checkCounterBounds', options, { initial: NUMBER_OPTION })
   return checkInRealTime(history, (ordered) => {
     assertOperationNames('counter-bounds', ordered, ['add', 'read'])
-    const counters = splitByKey(fillEmptyResponses(ordered, 'read', options.initial ?? null))
-    const result = mergeResults(counters.map((ofCounter) => judgeCounter(ofCounter, options.initial ?? 0)))
-    if (!hasOnlyUniqueKeys(ordered)) return result
-    const problems = result.problems.map((one) => ({
-      ...one,
-      description: `${one.description}; ${UNIQUE_KEYS_REASON}`,
-    }))
-    return result.verdict === 'unknown' ? result : createCheckerResult(problems, false)
+    return checkMeaningsOfKey(fillEmptyResponses(ordered, 'read', options.initial ?? null), (some) =>
+      mergeResults(splitByKey(some).map((ofCounter) => judgeCounter(ofCounter, options.initial ?? 0))),
+    )
   })
 }
 

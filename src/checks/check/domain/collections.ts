@@ -20,7 +20,13 @@ import {
   parseCheckOptions,
   type Problem,
 } from './history-check.js'
-import { checkInRealTime, fillEmptyResponses, mergeResults, splitByKey } from './prepare.js'
+import {
+  checkMeaningsOfKey,
+  checkInRealTime,
+  fillEmptyResponses,
+  mergeResults,
+  splitByKey,
+} from './prepare.js'
 
 /** The result of {@link checkSetFull}. @public */
 export interface SetFullResult extends DomainResult<'lost' | 'stale' | 'unexpected'> {
@@ -53,14 +59,14 @@ export function checkSetFull(
   return checkInRealTime(history, (ordered, recorded) => {
     const starts = new Map(ordered.map(({ id }, i) => [id, recorded[i].invoked]))
     assertOperationNames('set-full', ordered, ['add', 'read'])
-    const results = splitByKey(fillEmptyResponses(ordered, 'read', [])).map((ofSet) =>
-      judgeSet(ofSet, options, starts),
-    )
-    return {
-      ...mergeResults(results),
-      neverRead: results.flatMap(({ neverRead }) => neverRead),
-      stale: results.flatMap(({ stale }) => stale),
-    }
+    return checkMeaningsOfKey(fillEmptyResponses(ordered, 'read', []), (some) => {
+      const results = splitByKey(some).map((ofSet) => judgeSet(ofSet, options, starts))
+      return {
+        ...mergeResults(results),
+        neverRead: results.flatMap(({ neverRead }) => neverRead),
+        stale: results.flatMap(({ stale }) => stale),
+      }
+    })
   })
 }
 
@@ -176,7 +182,9 @@ export function checkTotalQueue(
   history = selectDataOperations(history, { timed: false })
   assertOperationNames('total-queue', history, ['enqueue', 'dequeue', 'drain'])
   const filled = fillEmptyResponses(history, 'drain', [])
-  return checkWithHiddenValues(() => mergeResults(splitByKey(filled).map(judgeQueue)))
+  return checkMeaningsOfKey(filled, (some) =>
+    checkWithHiddenValues(() => mergeResults(splitByKey(some).map(judgeQueue))),
+  )
 }
 
 function judgeQueue(history: readonly QueueOperation[]): DomainResult<'lost' | 'duplicated' | 'unexpected'> {

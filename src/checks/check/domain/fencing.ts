@@ -11,7 +11,7 @@ import {
   parseCheckOptions,
   type Problem,
 } from './history-check.js'
-import { checkInRealTime, mergeResults } from './prepare.js'
+import { checkMeaningsOfKey, checkInRealTime, mergeResults } from './prepare.js'
 
 type FencingOperation = Operation<{ f: string; token?: number | bigint | null }, number | bigint | boolean>
 
@@ -30,7 +30,9 @@ type FencingOperation = Operation<{ f: string; token?: number | bigint | null },
 export function checkFencing(
   history: readonly FencingOperation[],
 ): DomainResult<'token-reused' | 'token-not-growing' | 'stale-write-accepted'> {
-  return checkInRealTime(history, (ordered) => mergeResults(groupByKey(ordered).map(judgeTokens)))
+  return checkInRealTime(history, (ordered) =>
+    checkMeaningsOfKey(ordered, (some) => mergeResults(groupByKey(some).map(judgeTokens))),
+  )
 }
 
 function judgeTokens(

@@ -12,7 +12,7 @@ import {
   type Problem,
   findMismatchedTxnResponses,
 } from './history-check.js'
-import { mergeResults } from './prepare.js'
+import { checkMeaningsOfKey, mergeResults } from './prepare.js'
 
 type MultiKeyRead = Operation<{ f: string }, Record<string, unknown> | readonly JepsenReadStep[]>
 type JepsenReadStep = readonly [f: string, key: string | number, value: unknown]
@@ -33,7 +33,7 @@ export function checkLongFork(history: readonly MultiKeyRead[]): DomainResult<'l
   const wrong = findMismatchedTxnResponses(history)
   if (wrong.length > 0) return createCheckerResult(wrong, true)
   // The key of a write is the one that it writes, so only the reads tell stores apart.
-  return mergeResults(groupByKey(history).map(judgeSnapshots))
+  return checkMeaningsOfKey(history, (some) => mergeResults(groupByKey(some).map(judgeSnapshots)))
 }
 
 function judgeSnapshots(history: readonly MultiKeyRead[]): DomainResult<'long-fork'> {

@@ -2,7 +2,7 @@
 import type { Operation } from '../../history/operation.js'
 import { separateTies } from '../../history/ties.js'
 import { checkInBothOrders } from '../both-orders.js'
-import { groupByKey, haveKeys } from '../keys.js'
+import { checkWithAndWithoutKeys, groupByKey, haveKeys } from '../keys.js'
 import { selectDataOperations } from '../operator-commands.js'
 import { checkWithHiddenValues } from '../values.js'
 import { createCheckerResult, type DomainResult } from './history-check.js'
@@ -32,6 +32,18 @@ export function mergeResults<K extends string>(results: readonly DomainResult<K>
 /** Returns the history of each key. @throws InputError if only some operations have keys */
 export const splitByKey = <T extends Operation>(history: readonly T[]): (readonly T[])[] =>
   haveKeys(history) ? groupByKey(history) : [history]
+
+/** Calls a checker that takes each key as an object. Its verdict is `unknown` if it may be wrong for keys with another meaning. */
+export const checkMeaningsOfKey = <T extends Operation, R extends DomainResult>(
+  history: readonly T[],
+  check: (history: readonly T[]) => R,
+): R =>
+  checkWithAndWithoutKeys(
+    history,
+    undefined,
+    (some) => check(some),
+    (undecided) => ({ undecided, problems: [] as R['problems'] }) as Partial<R>,
+  )
 
 /**
  * Calls a checker that compares times, without the commands of operators. It also sees the order of each process among equal times, and

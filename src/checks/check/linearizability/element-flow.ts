@@ -116,7 +116,9 @@ export class JoinedTextSplitter {
 export function listParts(value: unknown, depth: number): unknown[] | undefined {
   if (typeof value !== 'object' || value === null || depth >= MAX_DEPTH || ArrayBuffer.isView(value))
     return undefined
-  return Symbol.iterator in value ? [...(value as Iterable<unknown>)] : Object.values(value)
+  return Symbol.iterator in value
+    ? [...(value as Iterable<unknown>)]
+    : Object.values(value as Record<string, unknown>)
 }
 
 /** Returns the strings and numbers in a value. */

@@ -16,7 +16,6 @@ import {
   InvalidReturnValue,
 } from '../return-values.js'
 import { describeCall, type Model, nondeterministic, getOriginalModel } from '../model.js'
-import { hasOnlyUniqueKeys, UNIQUE_KEYS_REASON } from '../unique-keys.js'
 import { checkWithHiddenValues, instanceKey, searchWithHiddenValues, visibleKey } from '../values.js'
 import { isTransactionStepArray } from '../response-steps.js'
 import { ExactStateKeys } from './exact-key.js'
@@ -78,18 +77,12 @@ export function searchWithModel<R extends { readonly verdict: string; readonly s
     : checkWithHiddenValues(() => searchWithUserModel(model, operations, budget, search, reportsGap))
   if (result.verdict !== 'ok' || !reportsGap) return result
   const isAnswered = operations.some(({ outcome }) => outcome === 'ok')
-  if (isAnswered && seemsKeyedByRequest(model, operations))
-    return { ...withhold(result, UNIQUE_KEYS_REASON), isUnchecked: true }
   if (isAnswered && (!isBuiltIn || hasCheckedResponse(operations, model))) return result
   const undecided = isAnswered
     ? `no operation has a response that the model ${model.name} checks, such as that of a read`
     : 'no operation completed with ok, so there is nothing to check'
   return { ...withhold(result, undecided), isUnchecked: true }
 }
-
-/** Returns whether a built-in model of one object has got another key with each operation. */
-export const seemsKeyedByRequest = (model: Model, operations: readonly Operation[]): boolean =>
-  isBuiltInModel(model) && model.name !== 'kv' && hasOnlyUniqueKeys(operations)
 
 const withhold = <R>(result: R, undecided: string): R => ({ ...result, verdict: 'unknown', undecided })
 

@@ -1,4 +1,5 @@
 import { checkInBothOrders } from '../both-orders.js'
+import { checkWithAndWithoutKeys } from '../keys.js'
 import { prepareHistory } from '../prepare-history.js'
 import { optionWhere, parseOptions, BOOLEAN_OPTION } from '../../../engine/input/parse-options.js'
 import type { Operation } from '../../history/operation.js'
@@ -59,7 +60,21 @@ export function checkCausalConsistency(
   model: Model,
   options: { convergent?: boolean } = {},
 ): WeakerResult {
-  return checkWithHiddenValues(() => judgeCausalOrder(history, model, options))
+  return checkWeakerLevel(history, model, (some) => judgeCausalOrder(some, model, options))
+}
+
+/** Calls the checker of a level with both meanings of hidden values and of keys. */
+export function checkWeakerLevel(
+  history: readonly Operation[],
+  model: Model,
+  judge: (history: readonly Operation[]) => WeakerResult,
+): WeakerResult {
+  return checkWithAndWithoutKeys(
+    history,
+    model,
+    (some) => checkWithHiddenValues(() => judge(some)),
+    (undecided) => ({ undecided, contradictions: [] }),
+  )
 }
 
 function judgeCausalOrder(
@@ -196,7 +211,7 @@ export function checkConvergence(
 ): WeakerResult {
   return checkInBothOrders(
     history,
-    (ordered) => checkWithHiddenValues(() => judgeConvergence(ordered, model, options)),
+    (ordered) => checkWeakerLevel(ordered, model, (some) => judgeConvergence(some, model, options)),
     (undecided) => ({ undecided, contradictions: [] }),
   )
 }

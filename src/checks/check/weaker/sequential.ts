@@ -1,3 +1,4 @@
+import { checkWithAndWithoutKeys } from '../keys.js'
 import { prepareHistory } from '../prepare-history.js'
 import { parseOptions, STEP_BUDGET_OPTION } from '../../../engine/input/parse-options.js'
 import type { Operation } from '../../history/operation.js'
@@ -51,6 +52,17 @@ export function checkSequentialConsistency<S, I, O>(
 ): SequentialResult {
   parseOptions('checkSequentialConsistency', options, { steps: STEP_BUDGET_OPTION, memory: MEMORY_OPTION })
   const { steps: budget = 2_000_000, memory = DEFAULT_MEMORY_MB } = options
+  const check = (history: readonly Operation[]): SequentialResult =>
+    searchOrder(history, model, budget, memory)
+  return checkWithAndWithoutKeys(operations, model, check, (undecided) => ({ undecided }))
+}
+
+function searchOrder(
+  operations: readonly Operation[],
+  model: Model,
+  budget: number,
+  memory: number,
+): SequentialResult {
   const { history, model: prepared } = prepareHistory(operations, model)
   return searchWithModel(prepared, history, budget, (single, steps) => {
     assertKnownOperations(history, single)

@@ -2,8 +2,8 @@ import { optionWhere, parseOptions, type OptionRule } from '../../../engine/inpu
 import { bisectFirst } from '../../history/bisect.js'
 import type { Operation } from '../../history/operation.js'
 import type { Model } from '../model.js'
-import { checkWithHiddenValues } from '../values.js'
 import {
+  checkWeakerLevel,
   describeAccess,
   findImpossibleReads,
   hasRead,
@@ -58,7 +58,7 @@ export function checkSessionGuarantees(
   model: Model,
   options: { only?: readonly SessionGuarantee[] } = {},
 ): WeakerResult {
-  return checkWithHiddenValues(() => judgeSessions(history, model, options))
+  return checkWeakerLevel(history, model, (some) => judgeSessions(some, model, options))
 }
 
 function judgeSessions(

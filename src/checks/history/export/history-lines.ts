@@ -1,22 +1,26 @@
 import { toEDNString, toKeyword } from 'edn-data'
 import type { EDNVal } from 'edn-data/dist/types'
 import { stringify } from 'lossless-json'
-import { isSet, isUint8Array } from '../../../engine/input/any-realm.js'
+import { isError, isObjectPrototype, isSet, isUint8Array } from '../../../engine/input/any-realm.js'
+import { formatValue, InputError, invalidValue } from '../../../engine/input/index.js'
 import { isWrittenValueMismatch } from '../import/completion-mismatch.js'
 import { isTransaction } from '../import/history-event.js'
+import { MAX_NESTING_DEPTH } from '../import/nesting.js'
 import { hasResponseValue } from '../import/operation-names.js'
 import type { Operation } from '../operation.js'
+import { sameValue } from '../same-value.js'
 
 /** The formats in which a history can be written; see `HistoryReader` for reading them. @public */
 export type ExportFormat = 'json' | 'edn'
 
-/** Field names that Jepsen's event format uses itself. Input fields with these names are not exported. */
-const RESERVED_FIELDS = new Set(['index', 'time', 'type', 'process', 'output', 'error'])
+/** Field names that Jepsen's event format uses itself. */
+const RESERVED_FIELDS = new Set(['index', 'time', 'type', 'process', 'output', 'error', 'abandoned'])
 
 /**
  * Writes a history in Jepsen's format: one line for each invocation and each completion, in order of time. Among events with equal
- * timestamps, invocations come first, so that concurrent operations stay concurrent.
+ * timestamps, invocations come first, so that concurrent operations stay concurrent. Bytes become a hexadecimal string.
  *
+ * @throws InputError for a value that the format cannot hold, such as a Map or a date, or NaN in JSON
  * @example
  * ```ts
  * for (const line of historyLines(history, 'edn')) file.write(line + '\n')
@@ -26,9 +30,13 @@ const RESERVED_FIELDS = new Set(['index', 'time', 'type', 'process', 'output', '
 export function* historyLines(history: readonly Operation[], format: ExportFormat): Generator<string> {
   let index = 0
   for (const { at, operation, invoke } of listEventsInOrder(history)) {
-    const fields = { index: index++, time: at, ...toEventFields(operation, invoke) }
-    // JSON has no sets, and `JSON.stringify` throws for bigints.
-    yield format === 'json' ? stringify(fields, replaceSetsWithArrays)! : formatEdn(fields)
+    const fields = {
+      index: index++,
+      time: at,
+      ...toEventFields(toWritable(operation, invoke, format), invoke),
+    }
+    // `JSON.stringify` throws for bigints.
+    yield format === 'json' ? stringify(fields)! : formatEdn(fields)
   }
 }
 
@@ -68,8 +76,83 @@ function listEvents(history: readonly Operation[]): OperationEvent[] {
   })
 }
 
-function replaceSetsWithArrays(_name: string, value: unknown): unknown {
-  return isSet(value) ? [...value] : value
+/** Returns an operation whose values the format can hold. The reason for an error affects no verdict, so it may become a string. */
+function toWritable(
+  operation: Operation<unknown, unknown>,
+  invoke: boolean,
+  format: ExportFormat,
+): Operation {
+  const { id, input, outcome, output } = operation
+  const convert = (value: unknown, path: string): unknown =>
+    toWritableValue(value, `operation ${id}: ${path}`, format, 0)
+  const reserved = hasName(input) ? Object.keys(input).find((name) => RESERVED_FIELDS.has(name)) : undefined
+  if (reserved !== undefined)
+    throw new InputError(
+      `operation ${id}: input.${reserved}`,
+      'history files use this field themselves. Rename it',
+    )
+  const writable = { ...operation, input: convert(input, 'input') }
+  if (invoke) return writable
+  try {
+    // The checkers of sets accept a read of an array.
+    return {
+      ...writable,
+      output: convert(format === 'json' && isSet(output) ? [...output] : output, 'output'),
+    }
+  } catch (error) {
+    if (outcome === 'ok') throw error
+    return { ...writable, output: isError(output) ? output.message : formatValue(output) }
+  }
+}
+
+const hasName = (input: unknown): input is object =>
+  typeof input === 'object' && input !== null && 'f' in input
+
+/** Returns a value as plain data. @throws InputError if the file could not tell it from a different value */
+function toWritableValue(value: unknown, path: string, format: ExportFormat, depth: number): unknown {
+  const convert = (part: unknown, step: string): unknown =>
+    toWritableValue(part, path + step, format, depth + 1)
+  if (isUint8Array(value))
+    return `0x${Array.from(value, (byte) => byte.toString(16).padStart(2, '0')).join('')}`
+  if (isWritableLeaf(value, format)) return value
+  if (typeof value === 'object' && depth < MAX_NESTING_DEPTH) {
+    // The read of a transaction has found nothing if its value is undefined.
+    if (isStep(value)) return value.map((item, i) => convert(item ?? null, `[${i}]`))
+    if (Array.isArray(value) && !value.includes(undefined))
+      return value.map((item, i) => convert(item, `[${i}]`))
+    if (isSet(value) && format === 'edn' && !value.has(undefined))
+      return new Set([...value].map((item) => convert(item, '[]')))
+    if (hasOnlyFields(value!))
+      return Object.fromEntries(
+        Object.entries(value!).map(([name, part]) => [name, convert(part, `.${name}`)]),
+      )
+  }
+  throw invalidValue(path, `a value that ${format.toUpperCase()} can hold (${WRITABLE[format]})`, value)
+}
+
+const WRITABLE: Record<ExportFormat, string> = {
+  json: 'null, a boolean, a finite number, a string, bytes, an array or an object',
+  edn: 'null, a boolean, a number, a string, bytes, an array, a Set or an object',
+}
+
+const isStep = (value: unknown): value is unknown[] =>
+  Array.isArray(value) && value.length === 3 && typeof value[0] === 'string' && value[1] !== undefined
+
+function isWritableLeaf(value: unknown, format: ExportFormat): boolean {
+  if (typeof value === 'number') return format === 'edn' || Number.isFinite(value)
+  // Only a large integer is read as a bigint.
+  if (typeof value === 'bigint') return !Number.isSafeInteger(Number(value))
+  return value === null || ['undefined', 'string', 'boolean'].includes(typeof value)
+}
+
+/** Returns whether the enumerable fields of an object are all that checkers compare. */
+function hasOnlyFields(value: object): boolean {
+  if (isObjectPrototype(Object.getPrototypeOf(value))) return true
+  try {
+    return sameValue(value, { ...value })
+  } catch {
+    return false
+  }
 }
 
 const expectsResponse = (f: string, asked: unknown): boolean =>
@@ -79,8 +162,7 @@ function toEventFields(
   { process, input, outcome, output, completed, isAbandoned, operatorCommand }: Operation<unknown, unknown>,
   invoke: boolean,
 ): Record<string, unknown> {
-  const named = typeof input === 'object' && input !== null && 'f' in input
-  const { f, key, value, ...others } = (named ? input : { f: 'call', value: input }) as Record<
+  const { f, key, value, ...others } = (hasName(input) ? input : { f: 'call', value: input }) as Record<
     string,
     unknown
   >
@@ -104,7 +186,7 @@ function toEventFields(
   }
   if (cas || !invoke) return known
   return {
-    ...Object.fromEntries(Object.entries(others).filter(([name]) => !RESERVED_FIELDS.has(name))),
+    ...others,
     ...known,
     ...(operatorCommand === f && { operatorCommand }),
   }
@@ -114,10 +196,9 @@ function toEventFields(
 function formatEdn(fields: Record<string, unknown>): string {
   const pairs = Object.entries(fields)
     .filter(([, value]) => value !== undefined)
-    .map(([name, value]) =>
-      name === 'type' || name === 'f'
-        ? `:${name} :${String(value)}`
-        : `:${name} ${toEDNString(toEdnValue(value))}`,
+    .map(
+      ([name, value]) =>
+        `${toEDNString(toEdnName(name))} ${toEDNString(name === 'type' || name === 'f' ? toEdnName(String(value)) : toEdnValue(value))}`,
     )
   return `{${pairs.join(', ')}}`
 }
@@ -125,17 +206,17 @@ function formatEdn(fields: Record<string, unknown>): string {
 /** Matches the names that are valid keywords. */
 const KEYWORD = /^(?![-+.]?\d)[\w.*+!?-]+(?:\/(?![-+.]?\d)[\w.*+!?-]+)?$/
 
-/** Converts a value to EDN. Objects become maps with keywords as keys. Bytes become a hexadecimal string. NaN and the infinities become symbols. */
+const toEdnName = (name: string): EDNVal => (KEYWORD.test(name) ? toKeyword(name) : name)
+
+/** Converts a value to EDN. Objects become maps with keywords as keys. NaN and the infinities become symbols. */
 function toEdnValue(value: unknown): EDNVal {
   if (Array.isArray(value)) return value.map((item) => toEdnValue(item ?? null))
   if (isSet(value)) return new Set([...value].map(toEdnValue))
-  if (isUint8Array(value))
-    return `0x${Array.from(value, (byte) => byte.toString(16).padStart(2, '0')).join('')}`
   if (typeof value === 'number' && !Number.isFinite(value)) return { sym: String(value) }
   if (typeof value !== 'object' || value === null) return value as EDNVal
   return new Map(
     Object.entries(value)
       .filter(([, part]) => part !== undefined)
-      .map(([name, part]) => [KEYWORD.test(name) ? toKeyword(name) : name, toEdnValue(part)]),
+      .map(([name, part]) => [toEdnName(name), toEdnValue(part)]),
   )
 }

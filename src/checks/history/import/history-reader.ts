@@ -5,6 +5,7 @@ import { detectFormat, type HistoryFormat } from './history-format.js'
 import { ElementSplitter, HistoryFormatError } from './element-splitter.js'
 import { EventSequence } from './event-sequence.js'
 import type { OperationPairs } from './operation-pairs.js'
+import { declareObjectKeys } from '../object-keys.js'
 import { parseInterval } from './intervals.js'
 import { JepsenLog } from './jepsen-log.js'
 import type { TimeConflict } from './recorded-times.js'
@@ -16,7 +17,7 @@ export interface HistoryReaderOptions {
   /** The file or stream name to show in error messages. Default: `history`. */
   readonly source?: string
   /**
-   * Whether values are pairs `[key value]`, as Jepsen's `independent` writes them. Default: false. `auto` detects it from the history, and
+   * Whether values are pairs `[key value]`, as Jepsen's `independent` writes them, or the field `key` names such an object. Default: false. `auto` detects it from the history, and
    * causes an error if the history is ambiguous.
    */
   readonly independent?: boolean | 'auto'
@@ -146,6 +147,7 @@ export class HistoryReader {
     this.cutter?.assertWhole()
     const history = this.sequence.operations()
     const { times } = this.pairs
+    if (this.format === 'intervals' || this.hasIndependentKeys) declareObjectKeys(history)
     if (this.format === 'intervals') order = 'time'
     if (order !== 'lines') this.assertTimes()
     const hasTies = times.hasTies && times.unusable === undefined && !this.completionsOnly

@@ -82,6 +82,8 @@ export class IndependentKeyDetector {
 export class IndependentKeySplitter {
   /** The key of the latest request of each process. */
   private readonly keys = new Map<unknown, unknown>()
+  /** Whether events have their keys in the field `key` instead. The first one decides. */
+  private hasKeyField: boolean | undefined
 
   constructor(private readonly model: string | undefined) {}
 
@@ -89,6 +91,9 @@ export class IndependentKeySplitter {
   split(event: HistoryEvent): HistoryEvent {
     const { type, process, f, value, output } = event
     const pair = toPair(event)
+    this.hasKeyField ??=
+      event.key !== undefined && (pair === undefined || (f === 'cas' && !Array.isArray(pair[1])))
+    if (this.hasKeyField) return event
     if (pair === undefined) {
       if (type === 'invoke' || (type === 'ok' && Array.isArray(value) && output === undefined))
         throw new Error(`independent: expected a value of [key value], found ${formatEventValue(value)}`)

@@ -1,5 +1,5 @@
 /** The maximum nesting depth of a value. Parsers and checkers are recursive, and Node's stack overflows at about 2,000 levels. */
-const MAX_NESTING_DEPTH = 1000
+export const MAX_NESTING_DEPTH = 1000
 
 /** Matches one token of EDN or JSON: a string, an EDN character such as `\{`, a bracket, or a word such as `#inst`. */
 const TOKEN_PATTERN = /"[^"\\]*(?:\\.[^"\\]*)*"|\\.|[[({]|[\])}]|[^\s,"\\[\](){}]+/gs

@@ -33,7 +33,7 @@ export function createCheckCommand(done: (exit: Exit) => void): Command {
     .option('--initial <value>', 'the value before any operation, as JSON or text')
     .option(
       '--independent',
-      'values are pairs [key value] of independent keys (default: detected from the file)',
+      'each key is an object, in pairs [key value] (default: detected from the file) or in the field key',
     )
     .option('--no-independent', 'values are not pairs of independent keys')
     .option('--level <name>', 'the consistency level for transactions (default: strict-serializable)')

@@ -8,6 +8,7 @@ import {
 } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
 import { TOO_MANY_TO_VERIFY } from '../../../checks/check/linearizability/verify.js'
+import { PARTITION_ADVICE } from '../../../checks/check/keys.js'
 import { formatKey } from '../../../checks/check/values.js'
 import { InputError, formatValue } from '../../../engine/input/index.js'
 import { formatThousands, wrapWords } from '../output/table.js'
@@ -108,7 +109,9 @@ function describeResult(
     partition === undefined ? '' : ` · ${model.name === 'kv' ? 'key' : 'partition'} ${formatValue(partition)}`
   const others = listPartitionsByVerdict(partitions)
   if (verdict === 'unknown') {
-    const spent = limit ? describeSearchLimit(limit, (option) => `--${option}`) : undecided!
+    const spent = limit
+      ? describeSearchLimit(limit, (option) => `--${option}`)
+      : undecided!.replace(PARTITION_ADVICE, 'add --independent')
     return { heading: `${source} · unknown${of}`, lines: [...wrapWords(spent.split(' '), 100), ...others] }
   }
   if (counterexample === undefined) {

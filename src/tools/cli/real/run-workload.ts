@@ -13,6 +13,7 @@ import { concealJson } from '../../../engine/input/secrets/conceal.js'
 import { errorText } from '../../files/error-text.js'
 import { advise } from '../../files/advise.js'
 import { assertWritableFile, writeVerbatim } from '../../files/write-whole.js'
+import { tryWrite } from '../files/unwritten.js'
 import { Exit } from '../exit-code.js'
 import { rejectCombination } from '../options.js'
 import { print, printNote } from '../output/print.js'
@@ -50,8 +51,14 @@ export async function runWorkload(name: string, options: RealCommandArguments): 
   const run = new RealProcessRun(name, parts, options)
   const exit = await run.play()
   const history = run.history.operations()
-  if (history.length > 0)
-    writeVerbatim(options.history, [...Array.from(historyLines(history, 'json'), concealJson), ''].join('\n'))
+  const isWritten =
+    history.length > 0 &&
+    tryWrite('--history', options.history, () =>
+      writeVerbatim(
+        options.history,
+        [...Array.from(historyLines(history, 'json'), concealJson), ''].join('\n'),
+      ),
+    )
   const count = (outcome?: string): number => history.filter((one) => one.outcome === outcome).length
   print(
     `\nok ${count('ok')} · failed ${count('fail')} · outcome unknown ${count('info') + count()} · kills ${run.kills}`,
@@ -60,7 +67,7 @@ export async function runWorkload(name: string, options: RealCommandArguments): 
     print(`The workload has ended before all ${options.kills} kills. Give the scenario a longer duration.`)
   // `seedbed check` supports only built-in models, so a custom model gets a placeholder.
   const model = parts.checks.find(({ modelName }) => modelNames.includes(modelName!))?.modelName ?? 'MODEL'
-  if (history.length > 0) print(`Check the history: ${advise.check(options.history, model)}`)
+  if (isWritten) print(`Check the history: ${advise.check(options.history, model)}`)
   return exit === Exit.passed && count('ok') === 0 ? Exit.undecided : exit
 }
 

@@ -390,6 +390,9 @@ describe('typed intervals', () => {
     [['B 3-4 read -> 1', 'A 0-2 write 1'], 'ok'],
     [['A 0-2 write 1', 'B 2-4 read -> null'], 'ok'],
     [['A 0-2 write 1', 'A 2-4 read -> null'], 'violation'],
+    [['A 0-1 write(1).', 'B 2-3 read() -> 1;', 'B 4-5 read -> 1.'], 'ok'],
+    [['A 0-1 write x = 1;', 'B 2-3 read(x) -> nil.'], 'violation'],
+    [['A 0-1 write(x, 1)', 'B 2-3 read(y) -> nil', 'B 4- read(x)'], 'ok'],
     [['A 0- write 1', 'B 1-2 read -> null', 'B 3-4 read -> 1'], 'ok'],
   ])('%j are ordered by their times, and within each process: %s', (lines, verdict) => {
     expect(checkLinearizability(readHistory(lines), register()).verdict).toBe(verdict)
@@ -398,6 +401,18 @@ describe('typed intervals', () => {
   it.each([
     ['B read -> 1', 'expected an operation such as "A 1-4 read x -> 3"'],
     ['B 1-2 read ->', 'expected an operation such as'],
+    ['B 1-2 read(2)', 'read has ended, so it needs its response after an arrow'],
+    ['B 1-2 dequeue 2', 'needs its response'],
+    ['B 1-2 extract(2)', 'needs its response'],
+    ['B 1-2 read', 'needs its response'],
+    ['B 1-2 read = 1', 'expected an operation such as'],
+    ['B 1-2 write(1) = ok', 'expected an operation such as'],
+    ['B 1-2 write(1) ok', 'expected an operation such as'],
+    ['B 1-2 cas 1 2 = true', 'expected an operation such as'],
+    ['B 1-2 write [[1], 2]', 'expected an operation such as'],
+    ['B 1-2 write 1; 2', 'expected an operation such as'],
+    ['B 1-2 read -> 1 // stale', 'expected one response'],
+    ['B 1-2 read -> {1, 2}', 'expected one response'],
     ['B 2-1 read -> 1', 'ends at 1, before it begins at 2'],
     ['B 2- read -> 1', 'needs an end'],
     ['B 1-2 write x 1 2', 'write: expected at most a key and 1 more'],
