@@ -18,10 +18,9 @@ const STEPS_PER_OPERATION = 100
 /** Each attempt to follow the observed order gets the steps divided by this. It rarely has to go back. */
 const FOLLOWING_SHARE = 10
 
-/** The attempts to follow the observed order, the most likely first. */
-const ASSUMPTIONS: readonly Assumptions[] = [
-  { listing: 'oldest-first' },
-  { listing: 'newest-first' },
+/** The attempts to follow the observed order. The others come after the split by a field, which needs the steps in a long history. */
+const LIKELY_ASSUMPTIONS: readonly Assumptions[] = [{ listing: 'oldest-first' }, { listing: 'newest-first' }]
+const OTHER_ASSUMPTIONS: readonly Assumptions[] = [
   {},
   { listing: 'oldest-first', areEarly: true },
   { listing: 'oldest-first', areDistinct: true },
@@ -68,6 +67,7 @@ export function guessOrder(
 class OrderGuesser {
   steps = 0
   advice: string | undefined
+  private observations: Observations | undefined
 
   constructor(
     private readonly operations: readonly Operation[],
@@ -86,7 +86,7 @@ class OrderGuesser {
       const accepted = this.confirm(order?.map((operation) => similar.originals.get(operation)!))
       if (accepted) return accepted
     }
-    const observed = this.follow()
+    const observed = this.follow(LIKELY_ASSUMPTIONS)
     if (observed) return observed
     const originals = flow.guessOutcomes()
     for (const [field, parts] of splitByFields([...originals.keys()], flow.kindOf)) {
@@ -98,7 +98,7 @@ class OrderGuesser {
       } else if (2 * solved.length >= parts.length)
         this.advice ??= `If operations with different "${field}" are independent, as in kv(), give the model a partition function, which is much faster`
     }
-    return this.deepen()
+    return this.follow(OTHER_ASSUMPTIONS) ?? this.deepen()
   }
 
   /** Searches the orders in which no unanswered operation takes effect, then those with one, and so on. This needs no hints. */
@@ -114,11 +114,11 @@ class OrderGuesser {
     return undefined
   }
 
-  private follow(): readonly Operation[] | undefined {
+  private follow(attempts: readonly Assumptions[]): readonly Operation[] | undefined {
     const { model } = this
     const operations = this.operations.toSorted((a, b) => a.invoked - b.invoked)
-    const observations = new Observations(operations, model)
-    for (const assumptions of ASSUMPTIONS) {
+    const observations = (this.observations ??= new Observations(operations, model))
+    for (const assumptions of attempts) {
       const most = Math.min(this.budget - this.steps, this.budget / FOLLOWING_SHARE)
       const { order, steps } = followObservedOrder(operations, model, observations, assumptions, most)
       this.steps += steps

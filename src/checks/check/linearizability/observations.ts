@@ -36,8 +36,7 @@ export class Observations {
     }
     this.splitter = new JoinedTextSplitter([...counts.keys()])
     for (const [operation, own] of inputs) if (operation.outcome === 'ok') this.readResponse(operation, own)
-    for (const { input } of new Set([...this.observed.values()].flat()))
-      this.observedKinds.add(this.kindOf(input))
+    for (const { input } of mergeLists(this.observed.values())) this.observedKinds.add(this.kindOf(input))
   }
 
   /** Returns whether responses observe operations of this kind. Such operations write. */
@@ -90,11 +89,18 @@ export class Observations {
         return findOwner(value)
       const inner =
         parts?.map((part) => visit(part, depth + 1)) ?? this.splitter.split([value]).map(findOwner)
-      const found = [...new Set(inner.flat())]
+      const found = mergeLists(inner)
       const isList = parts === undefined || Symbol.iterator in (value as object)
       if (isList && found.length > 1 && inner.every(({ length }) => length <= 1)) this.lists.push(found)
       return found
     }
     this.observed.set(response, visit(response.output, 0))
   }
+}
+
+/** Returns each operation of the lists once. `flat` takes several times as long. */
+function mergeLists(lists: Iterable<readonly Operation[]>): Operation[] {
+  const all = new Set<Operation>()
+  for (const list of lists) for (const operation of list) all.add(operation)
+  return [...all]
 }
