@@ -1,18 +1,22 @@
-/** Reads the failures in failure files and regression files: format 1 of releases up to 1.6.0, and format 2 of 2.0.0. */
+/** Reads the failures in failure files and regression files: format 1 of releases up to 1.6.0, format 2 of 2.0.0, and format 3. */
 import { isObject } from '../engine/input/index.js'
 import type { Plan } from '../runs/run/plan.js'
-import { upgradePlan, upgradePlanOf2 } from './plan.js'
+import { upgradePlan, upgradePlanOf } from './plan.js'
 
 /** Returns a failure in the current format. Any other value stays as it is. @throws InputError for an unknown model */
 export function upgradeFailure<T>(failure: T): T {
   if (!isObject(failure)) return failure
-  if (failure.version === 2)
-    return { ...failure, version: 3, ...('plan' in failure && { plan: upgradePlanOf2(failure.plan) }) }
+  if (failure.version === 2 || failure.version === 3)
+    return {
+      ...failure,
+      version: 4,
+      ...('plan' in failure && { plan: upgradePlanOf(failure.version, failure.plan) }),
+    }
   if (failure.version !== 1) return failure
   const { plan, strategy, plannedBy = strategy, ...fields } = failure as Record<string, unknown>
   return {
     ...fields,
-    version: 3,
+    version: 4,
     // `strategy` named the member of the portfolio, with which the seed gives another run.
     ...(plannedBy !== undefined && { plannedBy }),
     // A file omitted an empty `software`.

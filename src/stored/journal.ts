@@ -1,5 +1,5 @@
-/** Reads the journals of campaigns: format 1 of releases up to 1.6.0, whose lines have no plans, and format 2 of 2.0.0. */
-import { upgradePlanOf2 } from './plan.js'
+/** Reads the journals of campaigns: format 1 of releases up to 1.6.0, whose lines have no plans, format 2 of 2.0.0, and format 3. */
+import { upgradePlanOf } from './plan.js'
 import { getStoredName } from './strategy-names.js'
 
 type Line = Readonly<Record<string, unknown>>
@@ -11,13 +11,18 @@ type Line = Readonly<Record<string, unknown>>
  */
 export function upgradeJournal(lines: readonly Line[], wanted: Line): readonly Line[] {
   const upgraded = lines.at(0)?.version === 1 ? upgradeFormat1(lines, wanted) : lines
-  if (upgraded.at(0)?.version !== 2) return upgraded
+  const format = upgraded.at(0)?.version
+  if (format !== 2 && format !== 3) return upgraded
   const [header, ...runs] = upgraded
   // A later release may have continued the journal. Its plans have their own `version`.
-  const upgradeRun = (run: Line): Line =>
-    'plan' in run && !('version' in run) ? { ...run, plan: upgradePlanOf2(run.plan) } : run
+  const upgradeRun = (run: Line): Line => {
+    const { version = format } = run
+    return 'plan' in run && (version === 2 || version === 3)
+      ? { ...run, plan: upgradePlanOf(version, run.plan) }
+      : run
+  }
   // An earlier format never comes from the current release, even if the version numbers are equal.
-  return [{ ...header, version: 3, release: undefined }, ...runs.map(upgradeRun)]
+  return [{ ...header, version: 4, release: undefined }, ...runs.map(upgradeRun)]
 }
 
 /** Returns the lines in format 2. The strategy is then the stored one that gives the same runs. */

@@ -1,15 +1,28 @@
-/** Reads the links to the studio of formats 1 to 8, which releases up to 2.0.0 made. Most of those before format 8 have a seed and no plan. */
+/** Reads the links to the studio of formats 1 to 9. Most of those before format 8 have a seed and no plan. */
 import type { Plan } from '../runs/run/plan.js'
-import { upgradePlan } from './plan.js'
+import { upgradePlan, upgradePlanOf } from './plan.js'
 import { getStoredName } from './strategy-names.js'
 
-/** Returns the subject of a link in the current format. */
-export function upgradeLinkSubject<T extends { readonly plan?: Plan; readonly strategy?: string }>(
-  subject: T,
-  format: number,
-): T {
-  const hasOnlySeed = subject.plan === undefined && (subject.strategy ?? 'portfolio') === 'portfolio'
-  if (format > 7) return format === 8 && hasOnlySeed ? { ...subject, strategy: 'portfolio-9' } : subject
+interface Subject {
+  readonly plan?: Plan
+  readonly strategy?: string
+}
+
+/** Returns a link with the subject of the current format. */
+export function upgradeLink<
+  T extends { readonly format: number; readonly digest?: string; readonly subject: Subject },
+>(link: T): T {
+  const { format, subject } = link
+  if (format > 9) return link
+  if (format < 8) return { ...link, subject: upgradeSubjectOf1(subject, format) }
+  if (subject.plan) return { ...link, subject: { ...subject, plan: upgradePlanOf(3, subject.plan) } }
+  if (format === 8 && (subject.strategy ?? 'portfolio') === 'portfolio')
+    return { ...link, subject: { ...subject, strategy: 'portfolio-9' } }
+  // A current strategy gives the same run, but no longer its digest.
+  return { ...link, digest: undefined }
+}
+
+function upgradeSubjectOf1(subject: Subject, format: number): Subject {
   // Format 1 ignored the strategy. No format had portfolio 6.
   const name = format === 1 ? 'portfolio' : (subject.strategy ?? 'portfolio')
   const strategy = getStoredName(name, format >= 6 ? format + 1 : format)

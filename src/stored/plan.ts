@@ -3,7 +3,10 @@ import { invalidValue, isObject } from '../engine/input/index.js'
 import type { LegacySwitch } from '../engine/kernel/legacy.js'
 import type { Plan } from '../runs/run/plan.js'
 
-/** The behaviour that all releases up to 2.0.0 had. It changes the events only of programs and servers, so links to the studio do not need it. */
+/** The behaviour of all releases that wrote failures and journals up to format 3, and links up to format 9. */
+export const SWITCHES_OF_FORMAT_3: readonly LegacySwitch[] = ['coarse-digest']
+
+/** The further behaviour that all releases up to 2.0.0 had. It changes the events only of programs and servers, so links to the studio do not need it. */
 const SWITCHES_OF_2_0: readonly LegacySwitch[] = [
   'sockets-end-with-process',
   'ordered-descriptors',
@@ -20,12 +23,17 @@ const SWITCHES_OF_2_0: readonly LegacySwitch[] = [
   'idle-rerun-awaits-clients',
 ]
 
-/** Returns a plan of 2.0.0 in the current format. An invalid one stays as it is, so that its validation can name the mistake. */
-export function upgradePlanOf2(plan: unknown): unknown {
+/**
+ * Returns a plan of format 2 or 3 in the current format. An invalid one stays as it is, so that its validation can name the mistake.
+ *
+ * @param format - that of its failure or journal
+ */
+export function upgradePlanOf(format: 2 | 3, plan: unknown): unknown {
+  const added = [...(format === 2 ? SWITCHES_OF_2_0 : []), ...SWITCHES_OF_FORMAT_3]
   if (!isObject(plan)) return plan
   const { legacy = [] } = plan
   return Array.isArray(legacy)
-    ? { ...plan, legacy: [...new Set([...(legacy as unknown[]), ...SWITCHES_OF_2_0])] }
+    ? { ...plan, legacy: [...new Set([...(legacy as unknown[]), ...added])] }
     : plan
 }
 
@@ -43,6 +51,7 @@ export const SWITCHES_OF_1_X: readonly LegacySwitch[] = [
   'exits-allowed',
   'lenient-setup',
   ...SWITCHES_OF_2_0,
+  ...SWITCHES_OF_FORMAT_3,
 ]
 
 /** For each model from 1 on, the behaviour that the next model has replaced. */

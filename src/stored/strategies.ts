@@ -28,7 +28,7 @@ import {
 } from '../runs/run/strategies/shares.js'
 import type { ScenarioKind, Strategy } from '../runs/run/strategies/strategy.js'
 import { canCutOffLeaders, createTakeovers } from '../runs/run/strategies/takeovers.js'
-import { listSwitches, SWITCHES_OF_1_X } from './plan.js'
+import { listSwitches, SWITCHES_OF_1_X, SWITCHES_OF_FORMAT_3 } from './plan.js'
 import { SUFFIX } from './strategy-names.js'
 
 const PROCESSES: ScenarioKind[] = ['processes']
@@ -83,7 +83,7 @@ function createStoredPortfolio(name: string, version: number): Strategy {
     hasLoad: version >= 5,
     variesStartOrder: version >= 6,
   })
-  if (version === 9) return portfolio
+  if (version === 9) return { ...portfolio, legacy: SWITCHES_OF_FORMAT_3 }
   const legacy = [
     ...SWITCHES_OF_1_X,
     ...listSwitches('storageModel', version < 7 ? 3 : 4),

@@ -23,7 +23,8 @@ describe('released: failure files', () => {
     const scenario = scenarios.find(({ name }) => name === failure.scenario)
     const mutant = mutants.find(({ name }) => name === failure.mutant)
     expect([scenario?.name, mutant?.name]).toEqual([failure.scenario, failure.mutant])
-    expect(await replay(failure, scenario!, mutant)).toMatchObject({ reproduced: true })
+    const same = /-(2\.0\.0|bd392064)\.json$/.test(file) && { sameDigest: true }
+    expect(await replay(failure, scenario!, mutant)).toMatchObject({ reproduced: true, ...same })
   })
 })
 

@@ -5,6 +5,7 @@ import { failureOf, parseFailure, replay, shrink } from 'seedbed/search'
 import { raftKv } from 'seedbed/scenarios'
 import { fromHash, toHash } from '../../src/tools/report/picture/link.js'
 import { upgradeJournal } from '../../src/stored/journal.js'
+import { SWITCHES_OF_FORMAT_3 } from '../../src/stored/plan.js'
 
 const subject = { scenario: 'raft-kv', seed: 11 }
 const hashOf = (shared: object) => deflateRawSync(JSON.stringify(shared)).toString('base64url')
@@ -58,7 +59,9 @@ it.each([
 
 it('a studio link of the current format round-trips, and one of a newer format is rejected', async () => {
   expect((await fromHash(await toHash({ subject, changes: [] }))).subject).toEqual(subject)
-  await expect(fromHash(hashOf({ format: 10, subject, changes: [] }))).rejects.toThrow('reads formats 1 to 9')
+  await expect(fromHash(hashOf({ format: 11, subject, changes: [] }))).rejects.toThrow(
+    'reads formats 1 to 10',
+  )
 })
 
 it('a studio link stores the plan of its seed, unless it would become too long', async () => {
@@ -138,17 +141,23 @@ it.each([
     { seed: 0, strategy: 'swarm' },
   ]
   expect(upgradeJournal(lines, {})).toMatchObject([
-    { version: 3, strategy },
+    { version: 4, strategy },
     { strategy, plannedBy: 'swarm' },
   ])
 })
 
 it('a journal of format 2 gives the former behaviour only to the plans that its own release has written', () => {
-  const [header, old, added] = upgradeJournal(
-    [{ version: 2, release: '2.0.0' }, { plan: { legacy: ['simple-files'] } }, { plan: {}, version: 3 }],
+  const [header, old, added, between] = upgradeJournal(
+    [
+      { version: 2, release: '2.0.0' },
+      { plan: { legacy: ['simple-files'] } },
+      { plan: {}, version: 4 },
+      { plan: {}, version: 3 },
+    ],
     {},
   )
-  expect([header, added.plan]).toEqual([{ version: 3 }, {}])
+  expect([header, added.plan]).toEqual([{ version: 4 }, {}])
+  expect(between.plan).toEqual({ legacy: SWITCHES_OF_FORMAT_3 })
   expect(old.plan).toEqual({ legacy: expect.arrayContaining(['simple-files', 'ordered-descriptors']) })
 })
 
@@ -156,6 +165,21 @@ it('a failure of format 2 gets the former behaviour of machines, and a current o
   const failure = failureOf(await run(drifting, { seed: 1, trace: true }), 'drifting')
   const read = (version: number) => parseFailure(JSON.stringify({ ...failure, version }))
   expect(read(2).plan.legacy).toContain('sockets-end-with-process')
-  expect(read(3).plan.legacy).toBeUndefined()
-  expect((await replay(read(2), drifting)).sameDigest).toBe(true)
+  expect(read(3).plan.legacy).toEqual(SWITCHES_OF_FORMAT_3)
+  expect(read(4).plan.legacy).toBeUndefined()
+  const digests = []
+  for (const version of [2, 3, 4]) digests.push((await replay(read(version), drifting)).result.digest)
+  expect(digests).toEqual(['6ccd8e2c29f8076f', '6ccd8e2c29f8076f', failure.digest])
+})
+
+it('a studio link of format 9 keeps its digest if it has a plan, and has none to compare otherwise', async () => {
+  const { plan } = await run(raftKv, { seed: 11 })
+  const digest = '53a3445ebf09f8f9'
+  const open = (spec: object) => fromHash(hashOf({ format: 9, digest, subject: spec, changes: [] }))
+  const link = await open({ ...subject, plan })
+  expect([link.digest, (await run(raftKv, { seed: 11, plan: link.subject.plan! })).digest]).toEqual([
+    digest,
+    digest,
+  ])
+  expect((await open(subject)).digest).toBeUndefined()
 })

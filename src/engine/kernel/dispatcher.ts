@@ -3,7 +3,6 @@ import { NONE } from './observer.js'
 import type { Lifecycle } from './lifecycle.js'
 import type { NodeRegistry } from './node-registry.js'
 import { QueuedKind, type Scheduler } from './scheduler.js'
-import { seal } from './seal.js'
 import type {
   Invocation,
   OperatorCommand,
@@ -96,7 +95,7 @@ export class Dispatcher {
     const answer = node.whileDown!(message, roster.nodes[from].name)
     if (answer === undefined) return
     turn.cause = cause
-    traffic.transmit(node.index, from, answer, seal(answer))
+    traffic.transmit(node.index, from, answer, turn.sealOwn(answer))
     turn.cause = NONE
   }
 

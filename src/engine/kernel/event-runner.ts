@@ -11,7 +11,7 @@ import { EventKind, NONE } from './observer.js'
 import type { ClientProcess, Process } from './process.js'
 import type { NodeRegistry } from './node-registry.js'
 import { QueuedKind, type Scheduler } from './scheduler.js'
-import { copyIfHasBytes, seal } from './seal.js'
+import { copyIfHasBytes } from './seal.js'
 import type {
   Invocation,
   OperatorCommand,
@@ -127,7 +127,7 @@ export class EventRunner {
   /** Starts an operation of a client. */
   invoke(node: SimNode, cause: number, { input, id }: Invocation): void {
     const { turn } = this.parts
-    turn.begin(EventKind.invoke, node.index, NONE, cause, seal(input), input)
+    turn.begin(EventKind.invoke, node.index, NONE, cause, turn.sealOwn(input), input)
     const process = this.begin(node) as ClientProcess
     try {
       if (typeof process.invoke !== 'function') throw MissingHandlerError.ofOperation(node)
@@ -149,7 +149,7 @@ export class EventRunner {
   operate(node: SimNode, cause: number, asked: OperatorCommand): void {
     const { turn } = this.parts
     const { run, ...command } = asked
-    turn.begin(EventKind.operate, node.index, NONE, cause, seal(command), command)
+    turn.begin(EventKind.operate, node.index, NONE, cause, turn.sealOwn(command), command)
     const process = this.begin(node)
     try {
       if (run !== undefined) this.watch(node, run(process))

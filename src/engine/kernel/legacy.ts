@@ -67,6 +67,8 @@ export const LEGACY_SWITCHES = [
   'anonymous-exits',
   // The digest of a run includes the text and the data of its log lines.
   'logs-in-digest',
+  // The digest confuses some types, such as `true` and 3, and includes only the length and the last letter of each field's name.
+  'coarse-digest',
   // Clients get the ids of the plan, even if these are repeated or out of order.
   'ids-as-written',
   // A violation stands, even if it may follow from a feature that a server does not simulate.

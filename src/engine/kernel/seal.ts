@@ -8,10 +8,35 @@ const valuesWithBytes = new WeakSet<object>()
 let hasEverHashedBytes = false
 let foundBytes = false
 
+/** The words that stand for values and types in a hash. They are arbitrary, so that no common number has the hash of another value. */
+const WORDS = {
+  true: 0x6a09e667,
+  false: 0x3c6ef372,
+  undefined: 0x510e527f,
+  null: 0x1f83d9ab,
+  string: 0x5be0cd19,
+  bigint: 0x428a2f98,
+  object: 0x71374491,
+}
+/** The words of the legacy switch `coarse-digest`. */
+const COARSE_WORDS: typeof WORDS = {
+  true: 3,
+  false: 2,
+  undefined: 5,
+  null: 7,
+  string: 0,
+  bigint: 0,
+  object: 1,
+}
+let typeWords = WORDS
+
 /** The minimum array length for caching the hashes of its items. This helps programs that write or send their whole log repeatedly. */
 const MIN_CACHED_ARRAY_LENGTH = 8
 /** For each item of a long array, the 32-bit words that it feeds into the hash. Replaying them is much faster than traversing the item again. */
-const itemHashCache = new WeakMap<object, { readonly words: readonly number[]; readonly depth: number }>()
+const itemHashCache = new WeakMap<
+  object,
+  { readonly words: readonly number[]; readonly depth: number; readonly typeWords: typeof WORDS }
+>()
 /** Collects the 32-bit words hashed for the current array item, to store in `itemHashCache`; null if the item will not be cached. */
 let recordedHashWords: number[] | null = null
 
@@ -22,6 +47,7 @@ let recordedHashWords: number[] | null = null
 const lastHashedObject = new (class {
   value: unknown = {}
   hash = 0
+  typeWords = WORDS
 })()
 
 /**
@@ -33,7 +59,8 @@ const lastHashedObject = new (class {
  * @internal
  */
 export function seal(value: unknown): number {
-  if (value === lastHashedObject.value) return lastHashedObject.hash
+  if (value === lastHashedObject.value && typeWords === lastHashedObject.typeWords)
+    return lastHashedObject.hash
   foundBytes = false
   recordedHashWords = null
   try {
@@ -42,11 +69,22 @@ export function seal(value: unknown): number {
     else if (typeof value === 'object') {
       lastHashedObject.value = value
       lastHashedObject.hash = hash
+      lastHashedObject.typeWords = typeWords
     }
     return hash
   } catch (error) {
     if (error === NOT_PLAIN_ERROR || error instanceof RangeError) throw createNotPlainError(value)
     throw error
+  }
+}
+
+/** Like `seal`, with the hash of the legacy switch `coarse-digest`. */
+export function sealCoarsely(value: unknown): number {
+  typeWords = COARSE_WORDS
+  try {
+    return seal(value)
+  } finally {
+    typeWords = WORDS
   }
 }
 
@@ -64,11 +102,11 @@ function freezeAndHashValue(value: unknown, hash: number, depth: number): number
 
 function hashLeaf(value: unknown, hash: number): number {
   if (typeof value === 'number') return hashNumber(hash, value, addHashWord)
-  if (typeof value === 'string') return addHashWord(hash, hashString(value))
-  if (typeof value === 'boolean') return addHashWord(hash, value ? 3 : 2)
-  if (value === undefined) return addHashWord(hash, 5)
-  if (value === null) return addHashWord(hash, 7)
-  if (typeof value === 'bigint') return addHashWord(hash, hashString(`${value}n`))
+  if (typeof value === 'string') return addHashWord(hash, hashString(value) ^ typeWords.string)
+  if (typeof value === 'boolean') return addHashWord(hash, value ? typeWords.true : typeWords.false)
+  if (value === undefined) return addHashWord(hash, typeWords.undefined)
+  if (value === null) return addHashWord(hash, typeWords.null)
+  if (typeof value === 'bigint') return addHashWord(hash, hashString(`${value}n`) ^ typeWords.bigint)
   throw NOT_PLAIN_ERROR
 }
 
@@ -97,7 +135,7 @@ function isBytes(value: object): value is Uint8Array {
 function freezeAndHashArrayItem(item: object, hash: number, depth: number): number {
   const known = itemHashCache.get(item)
   // Bypass the cache if the item is now nested deeper than before, because it might exceed `MAX_NESTING_DEPTH`.
-  if (known !== undefined && depth <= known.depth) {
+  if (known !== undefined && depth <= known.depth && known.typeWords === typeWords) {
     const { words } = known
     if (recordedHashWords !== null) for (const word of words) recordedHashWords.push(word)
     return mixAll(hash, words)
@@ -105,7 +143,7 @@ function freezeAndHashArrayItem(item: object, hash: number, depth: number): numb
   if (recordedHashWords !== null || !Object.isFrozen(item)) return freezeAndHashValue(item, hash, depth)
   const words: number[] = (recordedHashWords = [])
   hash = freezeAndHashValue(item, hash, depth)
-  if (recordedHashWords === words) itemHashCache.set(item, { words, depth })
+  if (recordedHashWords === words) itemHashCache.set(item, { words, depth, typeWords })
   recordedHashWords = null
   return hash
 }
@@ -122,20 +160,36 @@ function freezeAndHashObject(value: object, hash: number, depth: number): number
     if (isBytes(value)) return hashBytes(value, hash)
     throw NOT_PLAIN_ERROR
   }
-  let names = 1
+  let names = typeWords.object
   const add = recordedHashWords === null ? mix : addHashWord
   for (const key in value) {
     const field = (value as Record<string, unknown>)[key]
     // Fast path: numbers and strings are the most frequent field types, so they skip the recursive call.
     if (typeof field === 'number') hash = hashNumber(hash, field, add)
-    else if (typeof field === 'string') hash = add(hash, hashString(field))
+    else if (typeof field === 'string') hash = add(hash, hashString(field) ^ typeWords.string)
     else hash = freezeAndHashValue(field, hash, depth + 1)
-    // Hash only the length and last letter of each key. They distinguish nearly all property names at almost no cost.
-    const { length } = key
-    names = Math.imul(names, 31) + (length << 8) + key.charCodeAt(length - 1)
+    names = addName(names, key)
   }
   Object.freeze(value)
   return add(hash, names)
+}
+
+/** The hashes of recent field names, by their length and last letter. Comparing a name costs far less than hashing it. */
+const recentNames = new (class {
+  readonly names = Array.from({ length: 1024 }, () => '')
+  readonly hashes = new Int32Array(1024)
+})()
+
+function addName(names: number, name: string): number {
+  const { length } = name
+  const last = name.charCodeAt(length - 1)
+  if (typeWords === COARSE_WORDS) return Math.imul(names, 31) + (length << 8) + last
+  const slot = ((length << 5) ^ last) & 1023
+  if (recentNames.names[slot] !== name) {
+    recentNames.names[slot] = name
+    recentNames.hashes[slot] = hashString(name)
+  }
+  return mix(names, recentNames.hashes[slot])
 }
 
 function hashBytes(bytes: Uint8Array, hash: number): number {

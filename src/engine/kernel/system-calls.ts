@@ -1,6 +1,5 @@
 import type { OperatingSystem, OrphanedSockets } from './host-env.js'
 import { readTime } from './retiming.js'
-import { seal } from './seal.js'
 import type { SimNode } from './sim-node.js'
 import { type Micros, toMillis } from './time.js'
 import type { WorldServices } from './world-services.js'
@@ -43,7 +42,9 @@ export class SystemCalls {
         return { close: () => void (isClosed = true) }
       },
       send: (to, message) =>
-        runAfterExit(() => traffic.transmit(node.index, roster.named(to).index, message, seal(message))),
+        runAfterExit(() =>
+          traffic.transmit(node.index, roster.named(to).index, message, world.turn.sealOwn(message)),
+        ),
       release: () =>
         runAfterExit(() => {
           const others = node.orphans?.filter((other) => other !== orphans) ?? []

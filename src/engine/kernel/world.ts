@@ -34,6 +34,7 @@ import { MAX_STEPS, StepLimit } from './steps.js'
 import { TimerScheduler } from './timers.js'
 import { MessageRouter } from './message-router.js'
 import type { Transport } from './transport.js'
+import { sealCoarsely } from './seal.js'
 import { Turn } from './turn.js'
 
 /** The default simulated calendar date at the start of a run. It is chosen so that the dates in certificates and tokens are plausible. */
@@ -143,6 +144,7 @@ export class World implements WorldServices, BatchHooks {
     const turn = new Turn(scheduler, observer, listener, steps, (error, promise) =>
       this.escaped(error, promise),
     )
+    if (this.legacy.has('coarse-digest')) turn.seal = turn.sealOwn = sealCoarsely
     if (options.seals === false) turn.seal = skipFreezeAndHash
     const traffic = new MessageRouter(turn, scheduler, roster, transport, listener)
     const timers = new TimerScheduler(turn, scheduler)

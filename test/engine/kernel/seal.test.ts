@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type ClientEnv, run, scenario, story } from 'seedbed'
-import { copyIfHasBytes, seal } from '../../../src/engine/kernel/seal.js'
+import { copyIfHasBytes, seal, sealCoarsely } from '../../../src/engine/kernel/seal.js'
 import { Lab } from '../../lab.js'
 
 const refusal =
@@ -65,6 +65,33 @@ describe('seal(), which freezes and hashes messages', () => {
         expect(seal(copy)).toBe(hash)
       }),
     )
+  })
+
+  it('tells types and names apart, in any place', () => {
+    const letters = ['', ...'abcdefghijklmnopqrstuvwxyz']
+    const names = new Set(['accept', 'reject', ...letters.flatMap((a) => letters.map((b) => `${a}${b}t`))])
+    const values = [
+      ...[true, false, null, undefined, '', '1', '1n', 1n, 0.5, NaN, {}, [], [[]], new Uint8Array(0)],
+      ...Array.from({ length: 300 }, (_, n) => n - 10),
+      ...Array.from(names, (name) => ({ [name]: 1 })),
+      ...[
+        { ab: 1, c: 1 },
+        { a: 1, bc: 1 },
+      ],
+    ]
+    for (const place of [
+      (value: unknown) => value,
+      (value: unknown) => ({ value }),
+      (value: unknown) => [value],
+    ])
+      expect(new Set(values.map((value) => seal(place(value)))).size).toBe(values.length)
+  })
+
+  it('keeps the coarse hash of stored plans apart from the current one, also in its caches', () => {
+    const createLog = () => Array.from({ length: 8 }, () => Object.freeze({ accept: true }))
+    const [log, expected] = [createLog(), [seal(createLog()), sealCoarsely(createLog())]]
+    expect([seal(log), sealCoarsely(log), seal(log)]).toEqual([...expected, expected[0]])
+    expect(sealCoarsely({ accept: true })).toBe(sealCoarsely({ reject: 3 }))
   })
 
   it.each<[unknown, unknown]>([

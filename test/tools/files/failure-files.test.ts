@@ -8,7 +8,7 @@ import { failurePath } from '../../../src/tools/files/failure-files.js'
 
 const failure: Failure = {
   seedbed: 'failure',
-  version: 3,
+  version: 4,
   scenario: 'orders',
   parameters: { servers: 3, fast: true },
   seed: 3,

@@ -12,7 +12,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 
 const text = `{
   "seedbed": "failure",
-  "version": 3,
+  "version": 4,
   "scenario": "idle",
   "parameters": {},
   "seed": 0,

@@ -23,7 +23,7 @@ import { type Scenario, scenario } from 'seedbed'
 
 const failure = (seed: number, check: string): Failure => ({
   seedbed: 'failure',
-  version: 3,
+  version: 4,
   scenario: 'ring',
   parameters: {},
   seed,

@@ -2,9 +2,11 @@ import type { Plan } from '../../run/plan.js'
 
 export const hasNodeRuntime = (plan: Plan): boolean => plan.nodeDefaults?.highWaterMark !== undefined
 
-/** Gives a stored plan the current behaviour, because a fix must also hold under that. Its programs and their buffers stay. */
+/** Gives a stored plan the current behaviour, because a fix must also hold under that. Its programs, their buffers and its kind of digest stay. */
 export function withCurrentModels({ legacy = [], nodeDefaults = {}, ...plan }: Plan): Plan {
-  const kept = legacy.filter((name) => name === 'last-software' || name === 'fixed-stream-buffers')
+  const kept = legacy.filter((name) =>
+    ['last-software', 'fixed-stream-buffers', 'coarse-digest'].includes(name),
+  )
   const { protectsRenames: _, ...defaults } = nodeDefaults
   return {
     ...plan,

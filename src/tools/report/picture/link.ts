@@ -1,6 +1,6 @@
 import type { Parameters } from '../../../runs/scenario/index.js'
 import type { Plan } from '../../../runs/run/index.js'
-import { upgradeLinkSubject } from '../../../stored/link.js'
+import { upgradeLink } from '../../../stored/link.js'
 import { decodeRequests, encodeRequests } from '../../../runs/search/stored-requests.js'
 
 /** A module with the files that it imports, each with the positions of its own imports. */
@@ -30,7 +30,7 @@ export interface RunSpec {
   readonly origin?: ScenarioOrigin | undefined
 }
 
-const LINK_FORMAT_VERSION = 9
+const LINK_FORMAT_VERSION = 10
 
 /** What a link to the studio contains: everything that decides the run, and the selected time. */
 export interface SharedRun<Change = unknown> {
@@ -94,7 +94,8 @@ export async function fromHash<Change>(hash: string): Promise<SharedRun<Change>>
     )
   if (typeof subject?.scenario !== 'string' || !Number.isSafeInteger(subject.seed) || !Array.isArray(changes))
     throw new Error('This link names no scenario and seed.')
-  return { ...shared, subject: decodeSubject(upgradeLinkSubject(subject, format)) }
+  const upgraded = upgradeLink(shared)
+  return { ...upgraded, subject: decodeSubject(upgraded.subject) }
 }
 
 /** @throws (rejects) Error if the text is not from `encodeForUrl` */
