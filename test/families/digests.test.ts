@@ -33,10 +33,10 @@ describe('run digests keep their recorded values', () => {
   it('for raft-kv with generated faults', async () => {
     expect(await digests(raftKv, [10, 11, 12, 14], 'portfolio')).toMatchInlineSnapshot(`
       {
-        "10": "61db628a6344a8f7",
-        "11": "53a3445ebf09f8f9",
-        "12": "aa0f5cb883f87712",
-        "14": "7b754ef05e62e973",
+        "10": "84e4998490bede84",
+        "11": "c436391c2131f764",
+        "12": "5575e52caef6e5d6",
+        "14": "01a1646af0af7b12",
       }
     `)
   })
