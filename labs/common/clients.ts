@@ -139,7 +139,7 @@ export const raftStorms = (
     publicSeeds: true,
     test: (server) =>
       storm({
-        servers: { count, process: seen(server) },
+        servers: { count, quorum: Math.floor(count / 2) + 1, process: seen(server) },
         clients: storeClients({}, 30),
         duration: seconds(4),
         checks: [electionRules, logRules, ...checks, recovers({ within: seconds(30) })],
@@ -165,7 +165,7 @@ export const oneStore = (...more: readonly Part[]): Property => ({
       test: (server) =>
         scenario({
           name: 'store',
-          servers: { count: 5, process: server },
+          servers: { count: 5, quorum: 3, process: server },
           clients: storeClients(),
           faults: randomFaults,
           faultModel: mostComeBack,

@@ -155,9 +155,13 @@ export function answering(
   within = LONG + 10_000,
 ): Promise<boolean> {
   const oneByOne = async (news: readonly Sent[]) => {
+    const given = new Set<string>()
     for (const sent of news) {
       const reply = answer(sent)
-      if (reply) await talk.send(sent.to, reply)
+      const key = JSON.stringify([sent.to, reply])
+      // An answer takes time, so one for each copy would fall behind a server that repeats quickly.
+      if (reply && !given.has(key)) await talk.send(sent.to, reply)
+      given.add(key)
     }
   }
   return polling(talk, oneByOne, isDone, { pause: 20, within })

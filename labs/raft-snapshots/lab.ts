@@ -526,7 +526,7 @@ const catchesUp: Part = {
   test: (process) =>
     scenario({
       name: 'catching-up',
-      servers: { count: 3, process },
+      servers: { count: 3, quorum: 2, process },
       clients: storeClients(),
       faults: [at(0).crash('n3').until(seconds(12)), at(seconds(15)).crash('n1')],
       duration: seconds(20),

@@ -1,6 +1,6 @@
 import { seconds } from 'seedbed'
 import type { Talk } from 'seedbed/lab'
-import { asking, PROMPT, reaction } from '../../common/talk'
+import { asking, ever, fromNow, type Listener, PROMPT, reaction } from '../../common/talk'
 
 /** The longest time until a text is sent for the first time, and until it is sent again, ms. A sender may wait for its next timer. */
 export const FIRST = 1000
@@ -24,12 +24,18 @@ export const sending = (talk: Talk, text: string) => asking(talk, { f: 'send', t
 
 export const confirm = (talk: Talk, id: string) => talk.send('n2', { type: 'delivered', id })
 
+/** For each conversation, the messages that `sendAndConfirm` has not seen. */
+const unseen = new WeakMap<Talk, Listener>()
+
 /** Asks n1 to send a text, and confirms all its messages until it answers. It may also send texts from before a restart. */
 export async function sendAndConfirm(talk: Talk, text: string): Promise<void> {
   const asked = sending(talk, text)
   for (const end = talk.now() + 2 * FIRST; asked.answer === undefined && talk.now() < end;) {
-    const message = await talk.next('n2', 'deliver', 20)
-    if (message !== undefined) await confirm(talk, message.id)
+    await talk.sleep(4)
+    const news = (unseen.get(talk) ?? ever(talk)).all({ type: 'deliver', to: 'n2' })
+    unseen.set(talk, fromNow(talk))
+    // A confirmation takes time, so one for each copy would fall behind a sender that repeats quickly.
+    for (const id of new Set(news.map((sent) => sent.id))) await confirm(talk, id)
   }
   if (asked.answer === undefined)
     talk.broken('n2 confirms each text, and n1 does not answer its client', 'serve')

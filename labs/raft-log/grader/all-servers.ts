@@ -134,7 +134,7 @@ export const together: Property[] = [
         publicSeeds: true,
         test: (server: ProcessFactory) =>
           storm({
-            servers: { count, process: seen(server) },
+            servers: { count, quorum: Math.floor(count / 2) + 1, process: seen(server) },
             clients: bursts,
             duration: seconds(4),
             checks: [electionRules, logRules, ...guarantees],
@@ -146,7 +146,7 @@ export const together: Property[] = [
         test: (server) =>
           scenario({
             name: 'logs',
-            servers: { count: 5, process: seen(server) },
+            servers: { count: 5, quorum: 3, process: seen(server) },
             clients: storeClients(),
             faults: randomFaults,
             faultModel: mostComeBack,

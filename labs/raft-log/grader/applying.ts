@@ -55,7 +55,7 @@ export const allApply: Part = {
   test: (process) =>
     scenario({
       name: 'applying',
-      servers: { count: 3, process },
+      servers: { count: 3, quorum: 2, process },
       clients: bursts,
       duration: seconds(2),
       schedules: false,

@@ -13,6 +13,7 @@ import snapshots from '../../../labs/raft-snapshots/lab.js'
 import store from '../../../labs/raft-store/lab.js'
 import shards from '../../../labs/shards/lab.js'
 import commit from '../../../labs/two-phase-commit/lab.js'
+import { Server as Sender } from '../../../labs/deliver-once/staff/deliver.js'
 import { paxosRules } from '../../../labs/paxos/grader/rules.js'
 import { Raft as Snapshots } from '../../../labs/raft-snapshots/staff/raft.js'
 import { createSeedSource } from '../../../src/tools/cli/lab/seeds.js'
@@ -63,6 +64,17 @@ it.each([
   { lab: paxos, server: ToItself, style: 'sends to itself' },
 ])('a correct lab solution that $style gets all points', async ({ lab, server }) => {
   expect(await lostBy(server, lab, 6)).toEqual([])
+})
+
+it.each([2, 5000])('a correct sender that repeats after %i ms gets the points of senders', async (ms) => {
+  class Repeating extends Sender {
+    override deliver(id: string) {
+      super.deliver(id)
+      this.env.setTimer(id, ms)
+    }
+  }
+  const stages = deliver.stages.filter(({ name }) => name === 'senders')
+  expect(await lostBy(Repeating, { ...deliver, stages }, 1)).toEqual([])
 })
 
 it.each([
