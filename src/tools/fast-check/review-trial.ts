@@ -155,7 +155,6 @@ export class PropertyReview {
     rejectUnusedClusterOptions(parts)
     const runs = new ReviewedRuns(scenario)
     const found = await examineChecks(runs.scenario, { parameters })
-    printWarnings(scenario, found.warnings)
     this.addFindings(scenario, found, parts.untested)
     return this.deferFailure(await runs.findFailure())
   }

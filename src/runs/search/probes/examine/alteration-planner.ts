@@ -54,9 +54,10 @@ export class AlterationAttempt implements ReadObserver {
     private readonly onRead: (read: ObservedRead, attempt: AlterationAttempt) => void,
   ) {}
 
-  /** Whether the only falsification in this attempt is to set one flag on one object. */
+  /** Whether the only falsification in this attempt is to set one flag, or to add one item and set its flags. */
   get isFlag(): boolean {
-    return this.parts.length === 1 && this.parts[0].which !== undefined && this.parts[0].alteration.isFlag
+    const paths = [this.parts[0].alteration.path, ...this.parts[0].alteration.path.below()]
+    return this.parts.every(({ alteration }) => alteration.isFlag && paths.includes(alteration.path))
   }
 
   get isOver(): boolean {
@@ -171,10 +172,8 @@ export class AlterationPlanner {
 
   private beginRound(path: PropertyPath, progress: AlterationProgress): void {
     const all = (progress.all = this.alterationsOf(path))
-    const ofOne = all.map((one): [Alteration, boolean] => [one, true])
-    progress.waiting = this.onlyFlags
-      ? ofOne.filter(([{ isFlag }]) => isFlag)
-      : this.random.shuffle([...ofOne, ...all.map((one): [Alteration, boolean] => [one, false])])
+    const both = [true, false].flatMap((isOfOne) => all.map((one): [Alteration, boolean] => [one, isOfOne]))
+    progress.waiting = this.onlyFlags ? both.filter(([{ isFlag }]) => isFlag) : this.random.shuffle(both)
     progress.rounds++
   }
 
@@ -202,8 +201,16 @@ export class AlterationPlanner {
     return new AlterationAttempt(parts, events, this.discover)
   }
 
-  private readonly discover = ({ path, value }: ObservedRead, { parts }: AlterationAttempt): void => {
-    if (!this.paths.has(path) && parts.length <= MAX_ENABLING_ALTERATIONS) {
+  private readonly discover = ({ path, value }: ObservedRead, attempt: AlterationAttempt): void => {
+    const { parts } = attempt
+    // The flag of an item can be set only behind an opener that is a flag too.
+    const isBetter =
+      this.onlyFlags &&
+      this.hidden.has(path) &&
+      parts.length === 1 &&
+      attempt.isFlag &&
+      !this.paths.get(path)!.opener[0].alteration.isFlag
+    if (isBetter || (!this.paths.has(path) && parts.length <= MAX_ENABLING_ALTERATIONS)) {
       this.add(path, parts)
       this.hidden.add(path)
     }

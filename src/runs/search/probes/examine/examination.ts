@@ -7,7 +7,6 @@ import {
   type PropertyPath,
 } from '../../../../checks/check/altered/property-path.js'
 import type { Check, Monitor, NodeView, RunView, Violation } from '../../../../checks/check/index.js'
-import { appendWarningCode } from '../../../../engine/input/index.js'
 import { RandomStreams } from '../../../../engine/kernel/index.js'
 import type { OuterStateSnapshot } from '../../reflection/outer-state.js'
 import { type AlterationAttempt, AlterationPlanner } from './alteration-planner.js'
@@ -16,6 +15,7 @@ import { collectAlterationHints, findHarm } from './source-hints.js'
 import type { SystemFields } from './system-fields.js'
 import { CheckCopy, DirectReader, type EventHookName, FieldPathRoots } from './check-copy.js'
 import { DataMisuseDetector } from './misuses.js'
+import { NoteKinds } from './note-kinds.js'
 import { type Gap } from '../../../../engine/input/gap.js'
 
 /**
@@ -27,6 +27,9 @@ const MAX_STEPS = { unaltered: 400_000, altered: 250_000, ofCopy: 30_000 }
 /** The estimated work (calls plus field reads) of one more copy of the check. It is reserved from the budget until that copy ends. */
 const RESERVED_STEPS_PER_COPY = 200
 const MAX_CHECK_COPIES = 48
+
+/** The number of runs in which alterations are repeated, if the only open question is whether the check guards a flag. */
+const RUNS_FOR_FLAGS = 2
 
 /** Gives an event to a copy of the check. `isNew` tells whether this is the copy's first event. */
 type Delivery = (copy: CheckCopy, isNew: boolean) => void
@@ -60,6 +63,7 @@ export class CheckExamination {
   readonly misuses: DataMisuseDetector
   private readonly roots = new FieldPathRoots()
   private readonly changes = new StateChangeDetector()
+  private readonly notes = new NoteKinds()
   private readonly attempts = new AlterationPlanner(
     new RandomStreams(0).get('altered data'),
     NO_ALTERATION_HINTS,
@@ -71,8 +75,8 @@ export class CheckExamination {
   isRunning = false
   /** The copies that have seen the real data of the last plan, with and without proxies. A plan may have several simulations. */
   private readonly unaltered: [proxied: CheckCopy[], direct: CheckCopy[]] = [[], []]
-  /** Whether setting a single flag makes the check fail, as in `!node.corrupted`. It is then normal that the check's data never changes. */
-  private guardsFlag = false
+  /** The flags that have made the check fail: if set on one object, and if set on all. */
+  private readonly flags = { ofOne: new Set<PropertyPath>(), ofAll: new Set<PropertyPath>() }
   /** The reason why the check gets no altered data. */
   private exemption: string | undefined
   /** Whether it also reads data that no proxy can alter. */
@@ -101,6 +105,7 @@ export class CheckExamination {
     private readonly code: OuterStateSnapshot | undefined,
     private readonly system: SystemFields,
     private readonly mostRuns: number,
+    private readonly hasStory: boolean,
   ) {
     this.misuses = new DataMisuseDetector(check.name, system)
     if (check.alteredData === false) this.exemption = 'it has alteredData: false'
@@ -127,9 +132,36 @@ export class CheckExamination {
     return failed.flatMap((copy) => (copy ? [{ check: this.check.name, message: copy.failure! }] : []))
   }
 
+  /** Whether the check's data has never changed. That is normal if it guards a flag, as in `!node.corrupted`, but not if it compares nodes. */
   private get seemsConstant(): boolean {
-    const { hasReadState, hasChanged } = this.changes
-    return hasReadState && !hasChanged && !(this.guardsFlag && this.system.hasActed)
+    const { changes, flags } = this
+    if (!changes.hasReadState || changes.hasChanged) return false
+    return !this.system.hasActed || ![...flags.ofOne].some((path) => flags.ofAll.has(path))
+  }
+
+  /** Whether the check can fail, but only with data that no run has had so far. */
+  private get lacksData(): boolean {
+    if (this.hasMisuse || this.isExempt || this.readsOtherData) return false
+    return this.hasFailed ? this.seemsConstant : this.notes.isWaiting
+  }
+
+  /** Returns the gap that a run with other data would close. A story is meant to reach only a part of the code. */
+  findLackOfData(): Gap | undefined {
+    const { name: subject, origin } = this.check
+    if (!this.lacksData || this.hasStory) return undefined
+    const runs = formatCount(this.runs, 'run')
+    if (!this.hasFailed) {
+      const message = `the check ${subject} ${this.notes.describe()} in ${runs}. Use the same kind in the check and in the call of \`note\`${origin?.place ? `. See ${origin.place}` : ''}`
+      return { code: 'check-without-notes', subject, message }
+    }
+    if (this.changes.readsComputedValue) return undefined
+    const message = `the check ${subject} has seen no change in ${runs}, so it has tested nothing. ${this.describeReads()}. Read the live state instead of a copy, for example with a getter, or let the workload change it`
+    return { code: 'check-sees-no-change', subject, message }
+  }
+
+  /** Whether the budget allows another run with the real data. */
+  get canRunAgain(): boolean {
+    return this.steps.unaltered < MAX_STEPS.unaltered / 2
   }
 
   /** Returns a monitor that forwards a run's events to copies of the check, most of which see falsified data. It never reports a violation. */
@@ -139,6 +171,7 @@ export class CheckExamination {
         this.read.add(read.path)
         this.attempts.read(read)
         this.misuses.members.read(read)
+        this.notes.read(read)
         this.changes.read(read, this.system.isUnderWay)
         return read.value
       },
@@ -180,6 +213,7 @@ export class CheckExamination {
     return {
       changed: (node) => {
         last = node
+        this.changes.look(node)
         if (has('changed')) tell('changed', node)
       },
       wrote: (node) => {
@@ -217,6 +251,8 @@ export class CheckExamination {
   /** Returns the gaps of the check: its misuses of data, or else the evidence that it cannot fail. */
   listGaps(): Gap[] {
     if (this.hasMisuse) return this.misuses.listGaps()
+    const lack = this.findLackOfData()
+    if (lack !== undefined) return [lack]
     const { check, misspelt } = this
     const cause = misspelt
       ? `it fails with "${misspelt[0]}", but the runs have "${misspelt[1]}". ${this.describeReads()}`
@@ -231,24 +267,18 @@ export class CheckExamination {
     const isUnseen = ({ longest, fields }: PropertyPath): boolean =>
       longest === 0 && Boolean(fields.get(ANY_ITEM_PATH_SEGMENT)?.fields.size)
     const empty = [...this.read].find((path) => path.isState && isUnseen(path))
-    const reason = this.hasFailed
-      ? empty && `${empty.text} has stayed empty in ${formatCount(this.runs, 'run')}`
+    const runs = formatCount(this.runs, 'run')
+    let reason = this.hasFailed
+      ? empty && `${empty.text} has stayed empty in ${runs}`
       : (this.exemption ?? this.describeAttempts())
+    if (this.lacksData && !empty)
+      reason = `it ${this.hasFailed ? 'has seen no change' : this.notes.describe()} in ${runs}`
     return reason ? [`the check ${this.check.name}, because ${reason}`] : []
   }
 
   private describeAttempts(): string {
     const answer = this.wrongAnswer === undefined ? '' : `. With altered data, it ${this.wrongAnswer}`
     return `it has passed with ${formatCount(this.attempts.count, 'alteration')} of its data, so it may be unable to fail. ${this.describeReads(answer)}`
-  }
-
-  /** Returns a warning if nothing that the check reads has changed. */
-  warnings(): string[] {
-    if (this.hasMisuse || this.isExempt || this.readsOtherData || !this.hasFailed) return []
-    if (!this.seemsConstant || this.runs < this.mostRuns || (this.mostRuns < 5 && this.system.hasActed))
-      return []
-    const text = `the check ${this.check.name} has seen no change in ${this.runs} runs, so they may test nothing. ${this.describeReads()}`
-    return [appendWarningCode('check-sees-no-change', text)]
   }
 
   /**
@@ -292,7 +322,9 @@ export class CheckExamination {
       // The check is known to be able to fail. More attempts matter only if its data never changes, which is known after the first run.
       if (this.hasFailed && this.runs === 0) return
       attempts.onlyFlags = this.hasFailed
-      const attempt = attempts.next(this.credit > 0)
+      const attempt = attempts.next(
+        this.credit > 0 && this.runs < (this.hasFailed ? RUNS_FOR_FLAGS : this.mostRuns),
+      )
       if (attempt === undefined) return
       const lens = new ReadInterceptor(attempt, this.roots.node, MAX_STEPS.ofCopy, true)
       const one = { attempt, copy: new CheckCopy(check, run, this.roots, lens) }
@@ -312,9 +344,7 @@ export class CheckExamination {
     this.steps.altered += copy.lens.steps - before
     this.credit -= copy.lens.steps - before
     this.wrongAnswer ??= copy.wrongAnswer
-    if (copy.state === 'objected' && !this.hasFailed) this.misspelt = findMisspelt(attempt)
-    this.hasFailed ||= copy.state === 'objected'
-    this.guardsFlag ||= copy.state === 'objected' && attempt.isFlag
+    if (copy.state === 'objected') this.recordFailure(one)
     if (copy.state === 'watching' && !attempt.isOver) return true
     this.credit += RESERVED_STEPS_PER_COPY - 10
     if (
@@ -324,5 +354,17 @@ export class CheckExamination {
     )
       this.resting.push(one)
     return false
+  }
+
+  private recordFailure({ copy, attempt }: AlteredCheckCopy): void {
+    // For a monitor with `kinds`, all runs of the campaign show whether these are noted.
+    if (copy.monitor.kinds === undefined && this.notes.isUnnoted(attempt)) return
+    if (!this.hasFailed) this.misspelt = findMisspelt(attempt)
+    this.hasFailed = true
+    const [{ which, alteration }] = attempt.parts
+    if (!attempt.isFlag) return
+    const isOfItem = attempt.parts.length > 1
+    if (which !== undefined || isOfItem) this.flags.ofOne.add(alteration.path)
+    if (which === undefined || isOfItem) this.flags.ofAll.add(alteration.path)
   }
 }

@@ -15,16 +15,19 @@ import { OuterStateSnapshot } from '../../reflection/outer-state.js'
 import { ScopeInspector } from '../../reflection/scopes.js'
 import { SystemFields } from './system-fields.js'
 import { CheckExamination } from './examination.js'
-import { type Gap } from '../../../../engine/input/gap.js'
+import { type Gap, mergeGaps } from '../../../../engine/input/gap.js'
 import { watchNewPromises } from '../../../../engine/kernel/guard/foreign-promises.js'
 
 /**
  * Run limits for testing the user's checks, for simulated processes and for real programs. `altered` runs use falsified data. Up to
- * `all` runs are made to see whether a missing field that a check reads ever appears.
+ * `fields` runs are made to see whether a missing field that a check reads ever appears, and up to `all` for a change or a note.
  */
-const MAX_RUNS = { processes: { altered: 10, all: 40 }, programs: { altered: 2, all: 10 } }
+const MAX_RUNS = {
+  processes: { altered: 10, fields: 40, all: 100 },
+  programs: { altered: 2, fields: 10, all: 40 },
+}
 
-interface ExamineChecksOptions {
+export interface ExamineChecksOptions {
   readonly parameters?: Parameters
   readonly mutant?: Mutant
   readonly signal?: { readonly aborted: boolean }
@@ -36,8 +39,6 @@ interface ExamineChecksOptions {
 export interface ExaminedChecks {
   /** The unknown fields, the other misuses of data, and the checks that never failed. */
   readonly gaps: readonly Gap[]
-  /** Warnings about checks whose data never changed. */
-  readonly warnings: readonly string[]
   readonly notExamined?: readonly string[]
 }
 
@@ -53,7 +54,7 @@ export async function examineChecks(
 ): Promise<ExaminedChecks> {
   const first = instantiateScenario(scenario, options)
   const own = findUserChecks(first.parts.checks)
-  if (own.length === 0) return { gaps: [], warnings: [] }
+  if (own.length === 0) return { gaps: [] }
   // A check may collect values for its test, and the test must not see the values from these extra runs.
   const outer = getHosting(first.parts).isIsolated
     ? OuterStateSnapshot.of(own.map((i) => getUserFunctions(first.parts.checks[i])))
@@ -75,7 +76,6 @@ export async function examineChecks(
   }
   return {
     gaps: all.flatMap((one) => one.listGaps()),
-    warnings: all.flatMap((one) => one.warnings()),
     notExamined: all.flatMap((one) => one.listNotExamined()),
   }
 }
@@ -102,11 +102,17 @@ async function runExaminations(
   const system = new SystemFields()
   const all = own.map((i) => {
     const check = first.parts.checks[i]
-    return new CheckExamination(check, OuterStateSnapshot.of(getUserFunctions(check)), system, most.altered)
+    const code = OuterStateSnapshot.of(getUserFunctions(check))
+    return new CheckExamination(check, code, system, most.altered, first.parts.story !== undefined)
   })
+  const awaitsData = (one: CheckExamination): boolean =>
+    one.canRunAgain && mergeGaps([[one.findLackOfData() ?? []].flat()], first.parts.untested).length > 0
   for (let seed = 0; seed < most.all && !options.signal?.aborted; seed++) {
     const isOpen = (one: CheckExamination): boolean =>
-      seed === 0 || one.misuses.waits || (one.isOpen && seed < most.altered)
+      seed === 0 ||
+      (one.isOpen && seed < most.altered) ||
+      (one.misuses.waits && seed < most.fields) ||
+      awaitsData(one)
     if (!all.some(isOpen)) break
     const subject = seed === 0 ? first : instantiateScenario(first.scenario, options)
     const { parts, parameters } = subject

@@ -8,7 +8,7 @@ import type { HostedProcess } from '../../../../engine/kernel/member-state.js'
 const STATE_HOLDERS = ['view', 'exports'] as const
 type StateHolder = (typeof STATE_HOLDERS)[number]
 
-const isStateHolder = ({ key, parent }: PropertyPath): boolean =>
+export const isStateHolder = ({ key, parent }: PropertyPath): boolean =>
   parent?.isProcess === true && (key === 'view' || key === 'exports')
 
 const isAboveState = ({ isProcess, what }: PropertyPath): boolean =>

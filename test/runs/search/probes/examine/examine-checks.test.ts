@@ -310,19 +310,108 @@ describe('a campaign has no gap "unable to fail"', { tags: ['long'] }, () => {
   })
 })
 
-it('a campaign warns if the data that a check reads never changes', async () => {
-  const clients = callers('office', { request: () => ({ seat: 1 }) })
-  const servers = services({ office: () => ({ stock: 4, serve: () => 'unknown request' }) })
-  expect(
-    await problemsOf(
+/** Returns the codes of the gaps that the examination finds. */
+async function listGapCodes(check: Check, more = {}): Promise<string[]> {
+  const clients = callers('office', { count: 2, requests: 2, request: () => ({ seat: 1 }) })
+  return (await examineChecks(hall(check, { clients, duration: 100, ...more }), {})).gaps.map(
+    ({ code }) => code,
+  )
+}
+
+describe('a check whose data never changes', () => {
+  const frozen = () => ({
+    stock: 4,
+    sold: 0,
+    sales: [],
+    isBroken: false,
+    getTotal: () => 4,
+    serve: () => 'unknown request',
+  })
+  const servers = services({ office: frozen, other: frozen })
+
+  it('is a gap that shows the value', async () => {
+    expect(
+      await problemsOf(
+        ensure('c', ({ office }) => office.stock >= 0),
+        { servers },
+      ),
+    ).toEqual([
+      expect.stringMatching(
+        /the check c has seen no change in 100 runs.* stock: 4\. See examine-checks\.test\.ts:\d+/,
+      ),
+    ])
+  })
+
+  it.each<[string, boolean, Check]>([
+    ['compares two nodes', true, ensure('c', ({ office, other }) => office.sold === other.sold)],
+    ['reads it only after the faults', true, settles('c', ({ office }) => office.stock === 4, within)],
+    [
+      'compares the items of an empty list',
+      true,
+      ensure(
+        'c',
+        ({ office }) => new Set(office.sales.map(({ seat }: any) => seat)).size === office.sales.length,
+      ),
+    ],
+    ['guards a flag', false, ensure('c', ({ office, other }) => !office.isBroken && !other.isBroken)],
+    ['guards a counter', false, ensure('c', ({ office }) => office.sold === 0)],
+    ['reads a computed total', false, ensure('c', ({ office }) => office.getTotal() === 4)],
+  ])('and that %s is a gap: %s', async (_, isGap, check) =>
+    expect(await listGapCodes(check, { servers })).toEqual(isGap ? ['check-sees-no-change'] : []),
+  )
+
+  it.each<[string, Check, (env: Env) => object]>([
+    [
+      'before the check reads it',
+      settles('c', ({ office }) => office.stock === 3, within),
+      () => ({
+        stock: 4,
+        serve(this: { stock: number }) {
+          return (this.stock = 3)
+        },
+      }),
+    ],
+    [
+      'in few seeds',
       ensure('c', ({ office }) => office.stock >= 0),
-      { clients, servers },
+      (env) => ({
+        stock: 4,
+        serve(this: { stock: number }) {
+          return (this.stock -= Number(env.random('sale').chance(0.005)))
+        },
+      }),
+    ],
+  ])('is no gap if it changes %s', async (_, check, office) =>
+    expect(await listGapCodes(check, { servers: services({ office }) })).toEqual([]),
+  )
+})
+
+describe('a check that waits for a kind of note', () => {
+  const counting = (wanted: string, most: number): Check => ({
+    name: 'c',
+    monitor() {
+      let count = 0
+      return { noted: (_, kind) => (kind === wanted && ++count > most ? 'too-many' : undefined) }
+    },
+  })
+  const office = (env: Env) => ({ serve: () => (env.note('charged'), 'done') })
+
+  it.each<[string, boolean, Check]>([
+    ['a misspelt kind', true, counting('charge', 1)],
+    ['another word for the kind', true, counting('billed', 1)],
+    ['one note of a misspelt kind', true, counting('chargd', 0)],
+    [
+      'a misspelt kind in `notes`',
+      true,
+      never('c', ({ notes }) => notes.filter(({ kind }) => kind === 'charge').length > 1),
+    ],
+    ['the right kind', false, counting('charged', 9)],
+    ['an alarm that only a bug notes', false, counting('alarm', 0)],
+  ])('with %s is a gap: %s', async (_, isGap, check) =>
+    expect(await listGapCodes(check, { servers: services({ office }) })).toEqual(
+      isGap ? ['check-without-notes'] : [],
     ),
-  ).toEqual([
-    expect.stringMatching(
-      /the check c has seen no change in 10 runs.* stock: 4\. See examine-checks\.test\.ts:\d+/,
-    ),
-  ])
+  )
 })
 
 describe('probing a check with altered data', () => {
