@@ -242,6 +242,8 @@ const alsoImported = {
   init: [...publicSources, '^servers/by-word\\.ts$'],
   load: [...publicSources, '^scenarios/by-name\\.ts$'],
   check: ['^src/engine/kernel/(error-message|hash|member-state)\\.ts$'],
+  // A live simulation restores `external` objects before it repeats its moves.
+  run: ['^src/runs/search/reflection/outer-state\\.ts$'],
   campaign: publicSources,
   copies: publicSources,
   cluster: [plugIn, '^src/index\\.ts$'],

@@ -33,7 +33,7 @@ export function readyFactory<F extends (options?: any, classes?: any) => Process
   make: F,
   {
     options: rules,
-    quorum,
+    quorum = majorityOfServers,
     implies,
     describe,
     isOperatorCommand,
@@ -49,7 +49,7 @@ export function readyFactory<F extends (options?: any, classes?: any) => Process
     return Object.assign(factory, describe?.(options), {
       isUnchanged: !hasSubclass,
       ...(isOperatorCommand && { isOperatorCommand }),
-      ...(quorum && { defaultQuorum: (count: number) => quorum(count, options) }),
+      defaultQuorum: (count: number) => quorum(count, options),
       ...(implies && { listImpliedChecks: (parts: ScenarioOptions) => implies(parts, options) }),
     } satisfies FactoryTraits)
   }

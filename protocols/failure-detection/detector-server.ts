@@ -17,6 +17,7 @@ import { PhiAccrual } from './heartbeats.js'
 import type { SwimOptions } from './swim/messages.js'
 import { ask } from '../service/remote.js'
 import { checkOperation } from '../common/operations.js'
+import { majorityOfServers } from '../common/ready-factory.js'
 import { isReadyDetector, readDetectorOptions } from './detector-options.js'
 
 /** Asks a server which servers it considers up, including itself. @internal */
@@ -87,7 +88,10 @@ export const detectorServer = adaptable(
     // `readyFactory` would take a ready detector, such as `Swim`, for a subclass with options of its own.
     const valid = readDetectorOptions(options, detector)
     const factory = (env: Env) => new DetectorServer(env, new detector(env, valid))
-    return Object.assign(factory, { isUnchanged: isReadyDetector(detector) })
+    return Object.assign(factory, {
+      isUnchanged: isReadyDetector(detector),
+      defaultQuorum: majorityOfServers,
+    })
   },
 )
 

@@ -214,6 +214,7 @@ const DEVIATIONS = 6.5
 export const blocksMatchPower = (interval: number, first: number): Check => ({
   name: 'blocks-match-power',
   kind: 'guarantee',
+  trustsTimers: true,
   monitor(run) {
     const miners = run.nodes.filter(({ role }) => role === 'server')
     const known = new Set<string>()

@@ -120,6 +120,7 @@ interface Health {
 export const healthyInstancesAreListed: Check = {
   name: 'healthy-instances-are-listed',
   kind: 'guarantee',
+  trustsTimers: true,
   monitor(run) {
     const known = new Map<string, Health>()
     const reports = new Map<string, Health>()

@@ -202,9 +202,10 @@ export const readsSeeCommits: Check = {
     const opening = new OpeningBalances()
     return {
       changed: (node) => void opening.observe(node),
-      end({ history, faults }) {
+      end({ history, faults, steeredFrom }) {
         const operations = history as readonly RecordsOperation[]
-        const isFaultFree = Object.values(faults).every(({ injected }) => injected === 0)
+        const isFaultFree =
+          steeredFrom === undefined && Object.values(faults).every(({ injected }) => injected === 0)
         for (const operation of operations) {
           if (operation.outcome !== 'ok') continue
           for (const { participant, work } of operation.input)

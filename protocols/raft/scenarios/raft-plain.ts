@@ -6,6 +6,7 @@ import { requestsTakenUp, votersWait } from '../invariants/leaders.js'
 import { everyKindAnswered, retriesAnswered } from '../../replicated-log/progress.js'
 import { ownScenario } from '../../common/own-scenario.js'
 import { byOptionsOfServers } from '../../common/options-of-servers.js'
+import { majorityOfServers } from '../../common/ready-factory.js'
 import { kvOnLog } from '../../common/kv-on-log.js'
 
 /**
@@ -18,7 +19,7 @@ export const raftPlain = ownScenario({
   parameters: { servers: 5, clients: 4, keys: 3, operations: 50, seconds: 30 },
   shrinks: { servers: 3, clients: 1 },
   build: ({ servers, ...sizes }) => ({
-    servers: { count: servers, process: PlainRaft },
+    servers: { count: servers, quorum: majorityOfServers(servers), process: PlainRaft },
     ...kvOnLog(sizes),
     checks: [
       ...raftInvariants,

@@ -98,6 +98,8 @@ export interface RunView {
   waited?(): void
   /** Records something that a check has tolerated, so that a pass reports it. @internal */
   excuse?(text: string): void
+  /** Lets no further event happen. The checks at the end of the run follow. @internal */
+  stop?(): void
   /** Returns the step for which a hook is being called. @internal */
   currentStep?(): RunStep
   /** Makes the violation with this finding name a step, although the check reports it later. Default: the current step. @internal */
@@ -120,6 +122,8 @@ export interface RunEnd {
   readonly faults: Readonly<Record<string, { readonly injected: number; readonly effective: number }>>
   /** The time until which nothing has disturbed the run: no fault, no added delay and no scripted test, ms. Default: 0. @internal */
   readonly calmUntil?: number
+  /** The time from which a script has interfered with messages or timers, ms. These moves are not in `faults`. @internal */
+  readonly steeredFrom?: number
 }
 
 /** The recovery phase, which tests liveness: faults have ended, a quorum of servers is healthy, and each client sends a request. @public */
@@ -351,6 +355,8 @@ export interface Check<_Nodes = unknown> {
   readonly sharesPhase?: boolean
   /** Whether this check asks for a recovery phase only to see more states, so that no violation is a missed time limit. @internal */
   readonly isSafety?: true
+  /** Whether this guarantee assumes that no timer fires early, as all conformance rules do. It ends when a script fires one early. @internal */
+  readonly trustsTimers?: true
   /** Whether this is the default `recovers`, and waits for the clients only after the other checks have ended. @internal */
   readonly isCheckedLast?: true
   /**

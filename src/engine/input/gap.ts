@@ -6,6 +6,7 @@ const GAP_CODES = [
   'check-cannot-fail',
   'check-collection-fields',
   'check-method-not-called',
+  'check-sees-no-change',
   'check-skipped',
   'check-unknown-field',
   'check-unknown-file',
@@ -26,10 +27,12 @@ const GAP_CODES = [
   'persist-takes-no-time',
   'persist-unlisted-write',
   'pglite-not-chosen',
+  'quorum-not-stated',
   'recovery-inconclusive',
   'replacement-unused',
   'route-never-succeeds',
   'scenario-not-reloadable',
+  'server-keeps-rejecting',
   'server-stays-silent',
   'shared-built-in',
   'shared-state-untested',
@@ -81,6 +84,8 @@ export function mergeGaps(
 
 /** Returns the message of a gap, with the line that allows it. */
 export function formatGap(gap: Gap, owner = 'scenario'): string {
+  // Its message has the lines for both intentions.
+  if (gap.code === 'quorum-not-stated') return gap.message
   const entry = toUntestedEntry(gap)
   const literal = /^[^'\\\n\r]*$/.test(entry) ? `'${entry}'` : JSON.stringify(entry)
   return `${gap.message}\nIf this is intended, add to the ${owner}: untested: [${literal}]`

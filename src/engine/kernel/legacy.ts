@@ -79,6 +79,10 @@ export const LEGACY_SWITCHES = [
   'unnamed-prepared-rows',
   // The rerun without requests lasts until the time limit of `recovers`.
   'idle-rerun-awaits-clients',
+  // Processes must recover with a majority unless they state a quorum, and the quorum of a nested cluster is ignored.
+  'majority-by-default',
+  // Checks ignore that a script has fired a timer early, or has held, lost or hastened a message.
+  'script-moves-excuse-nothing',
 ] as const
 
 /** The name of a former behaviour that a stored plan needs. @internal */

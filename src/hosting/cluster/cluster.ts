@@ -55,7 +55,10 @@ export interface ClusterOptions<V extends object = object> extends Omit<
    * search for bugs and the failure reports see no state.
    */
   readonly view?: (exports: any) => V | undefined
-  /** The number of members with which the cluster must recover. The others may stay partitioned after the faults. Default: all. */
+  /**
+   * The number of members with which the cluster must recover. The others may stay partitioned after the faults.
+   * Default: all members recover in each seed, and a test is undecided if three or more do not also recover with a bare majority.
+   */
   readonly quorum?: number
   /**
    * Servers that run next to the members, by name, as for `programs`: `{ cache: redis(), bank: Bank }`. If a function starts the members,
@@ -228,12 +231,13 @@ export function cluster(
   const role: SharedMemberOptions = {
     names,
     initial,
+    quorum,
     versions,
     view,
     toLabel,
     start: isFunction ? code : start,
   }
-  checkLifecycleOptions(role, quorum)
+  checkLifecycleOptions(role)
   checkLabelOption(role)
   const all = names.map((name, i): MemberAddress => {
     const host = `10.0.0.${Object.keys(inner).length + i + 1}`
@@ -256,13 +260,14 @@ export function cluster(
     const factory = (machine: HostEnv): Member => new Member(machine, program, role)
     return [own.name, (isFunction ? hostingFunctions : hosting)(factory)] as const
   })
-  const servers = programs({ ...inner, ...Object.fromEntries(processes), ...others })
+  const { quorum: _all, ...servers } = programs({ ...inner, ...Object.fromEntries(processes), ...others })
   const cluster = buildClusterMetadata(role, options.replace, mark)
   const { members } = cluster
   Object.assign(servers.process, { cluster })
   return {
     ...servers,
-    ...(quorum !== undefined && { quorum }),
+    // Beside other servers, the quorum applies only to its role.
+    ...(quorum !== undefined && servers.count === names.length && { quorum }),
     groups: { members },
     sameFile: [names, ...(servers.sameFile ?? [])],
   }
@@ -301,10 +306,7 @@ function checkLabelOption({ start, toLabel }: SharedMemberOptions): void {
     )
 }
 
-function checkLifecycleOptions(
-  { names, initial, versions, start }: SharedMemberOptions,
-  quorum: number | undefined,
-): void {
+function checkLifecycleOptions({ names, initial, quorum, versions, start }: SharedMemberOptions): void {
   if (start === undefined && (initial ?? versions) !== undefined)
     throw new InputError(
       `cluster.${initial === undefined ? 'versions' : 'initial'}`,
@@ -414,11 +416,5 @@ function checkClusterOptions(
       `cluster.beside.${taken}`,
       `names such as ${members[0]} belong to members; take another one`,
     )
-  if (quorum === undefined) return
-  checkIntegerOption('quorum', quorum, members.length)
-  if (others.length > 0)
-    throw new InputError(
-      'cluster.quorum',
-      `cannot be used with beside, because ${others[0]} could stay cut off`,
-    )
+  if (quorum !== undefined) checkIntegerOption('quorum', quorum, members.length)
 }

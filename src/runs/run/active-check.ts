@@ -67,6 +67,11 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
     return (this.given as Check).recoversWithin !== undefined
   }
 
+  get trustsTimers(): boolean {
+    const { kind, trustsTimers = false } = this.given as Check
+    return this.field === 'checks' && (kind === 'conformance' || trustsTimers)
+  }
+
   get isCheckedLast(): boolean {
     return (this.given as Check).isCheckedLast === true
   }

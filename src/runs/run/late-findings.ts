@@ -10,6 +10,10 @@ export class LateFindings {
     this.findings.push({ check, text, step })
   }
 
+  has(check: string): boolean {
+    return this.findings.some((finding) => finding.check === check)
+  }
+
   /**
    * Returns the violation with the time and node of its step, if its message contains an attributed finding. The first attribution counts,
    * because a check that wraps another one learns of the finding later.

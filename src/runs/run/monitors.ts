@@ -16,7 +16,7 @@ import type {
   SometimesMonitor,
   Violation,
 } from '../../checks/check/index.js'
-import { type InputError, findRunningPackage, findThrowLocation } from '../../engine/input/index.js'
+import type { InputError } from '../../engine/input/index.js'
 import { wasThrownByRequest } from '../../engine/kernel/error-message.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import type { MissingHandlerError } from '../../engine/kernel/missing-handler.js'
@@ -27,7 +27,9 @@ import { CurrentNodeView, toMessageView } from './node-view.js'
 import {
   appendToMessage,
   createCheckErrorViolation,
+  createEndlessViolation,
   createErrorViolation,
+  createMissingHandlerViolation,
   isRepetition,
   reportRefusedConnection,
   UNREACHABLE_NOTE,
@@ -45,7 +47,7 @@ import { VacuousChecks } from './vacuous-checks.js'
 import type { RunStep } from '../../checks/check/check.js'
 import { type Gap, mergeGaps } from '../../engine/input/gap.js'
 import { DEFAULT_MESSAGES } from '../../checks/check/default-message.js'
-import { createSignals, type LivenessSignals } from './check-signals.js'
+import { createSignals, type LivenessSignals, removeHooksThatTrustTimers } from './check-signals.js'
 
 /** Whether a check's callback is running. The test runner adapters read it to tell whether an assertion was made inside a check. */
 export const currentCheck = { isRunning: false }
@@ -73,6 +75,8 @@ export class Monitors {
   unusable: InputError | undefined
   readonly liveness: LivenessSignals = {}
   hasRequestThrown = false
+  /** The time of a script's first move that interferes with messages or timers, ms. */
+  steeredFrom: number | undefined
   private hasReachedLimit = false
   /** The trace of the run, to which the steps of late findings refer. */
   trace: { readonly length: number } | null = null
@@ -123,7 +127,7 @@ export class Monitors {
     })
     const attribute: RunView['attribute'] = (finding, step = currentStep()) =>
       this.late.add(this.called!.watcher.name, finding, step)
-    Object.assign(run, createSignals(this.liveness, this.reached), { currentStep, attribute })
+    Object.assign(run, createSignals(world, this.liveness, this.reached), { currentStep, attribute })
     for (const check of checks) {
       const watcher = new ActiveCheck<Monitor>('checks', check, run, origin)
       const { monitor } = watcher
@@ -249,6 +253,14 @@ export class Monitors {
     )
   }
 
+  /** Called for a script's move that interferes with messages or timers. An early timer ends the checks that trust timers. */
+  steered(firesTimerEarly = false): void {
+    if (this.world.legacy.has('script-moves-excuse-nothing')) return
+    this.steeredFrom ??= toMillis(this.world.now)
+    if (firesTimerEarly) removeHooksThatTrustTimers(this.hooks, this.late)
+    this.receiversByKind.clear()
+  }
+
   /** Called when faults have ended. */
   beginFairPhase(phase: FairPhase): void {
     this.run.fairPhase = phase
@@ -292,20 +304,11 @@ export class Monitors {
 
   /** Reports a handler that does not return. The message names the line of its loop. */
   endless(error: Error, node: SimNode): void {
-    const at = findThrowLocation(error)
-    const inside = findRunningPackage(error)
-    const where = inside === undefined ? at && `at ${at.place}` : `in ${inside}`
-    const message = `${node.id} does not return from the loop${where === undefined ? '' : ` ${where}`}: ${error.message}`
-    this.add({ check: 'handlers-return', message, ...at }, node, error)
+    this.add(createEndlessViolation(error, node), node, error)
   }
 
   missingHandler(error: MissingHandlerError, node: SimNode): void {
-    const at = outsideHandlers(() => findThrowLocation(error))
-    const message = error.message + (at === undefined ? '' : `. ${error.origin} at ${at.place}`)
-    this.add(
-      { check: 'no-uncaught-errors', message, finding: `${node.id} lacks ${error.method}`, ...at },
-      node,
-    )
+    this.add(createMissingHandlerViolation(error, node), node)
   }
 
   add(violation: Violation, node?: SimNode, error?: unknown): void {

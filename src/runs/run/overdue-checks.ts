@@ -6,7 +6,7 @@ import { type RunOutcome, withWarning, appendToViolation } from './run-outcome.j
 import type { SimulationOptions } from './simulation-options.js'
 
 /** The options that change when a run is repeated with other requests after the faults. */
-export type RerunOptions = Pick<SimulationOptions, 'load' | 'isIdle' | 'ignoredChecks'>
+export type RerunOptions = Pick<SimulationOptions, 'load' | 'isIdle' | 'ignoredChecks' | 'cutOff'>
 export type PlanRerunner = (variation: RerunOptions) => Promise<RunOutcome>
 
 const LOAD_ADVICE = 'If that is intended, give the check { load: true }'

@@ -16,8 +16,12 @@ export class PlanRuns {
   }
 
   /** Exempts the simulations that have had this result so far. */
-  exempt(outcome: RunOutcome, _: FinalExemption): void {
-    this.failed = this.failed.filter((one) => !isSameResult(one, outcome))
+  exempt(outcome: RunOutcome, exemption: FinalExemption): void {
+    this.exemptAll((one) => isSameResult(one, outcome), exemption)
+  }
+
+  exemptAll(isExempt: (outcome: RunOutcome) => boolean, _: FinalExemption): void {
+    this.failed = this.failed.filter((one) => !isExempt(one))
   }
 
   /** Returns the outcome of the plan. It is not a pass if a simulation without an exemption did not pass. */

@@ -1,6 +1,8 @@
 /** Counts operations by kind, because one kind that never succeeds hardly changes the overall success rate. */
 import { findLabel, MESSAGE_TYPE_FIELDS } from '../../engine/kernel/label.js'
 import type { Operation } from '../../checks/history/index.js'
+import { formatHistoryValue } from '../../checks/check/values.js'
+import { truncate } from '../../engine/input/index.js'
 import type { Plan } from './plan.js'
 
 /** The numbers of operations of one kind, and of their successes. */
@@ -22,7 +24,12 @@ type Table<T> = Readonly<Record<string, T>> | null
 export interface KindCounts extends Readonly<RequestCounts> {
   /** The counts by field and value of each `Trait`. Only a sample of the seeds has them. */
   readonly traits?: Table<Table<RequestCounts>>
+  /** The commonest errors, in descending order. Only runs in which most operations of this kind fail count them. */
+  readonly errors?: readonly ErrorCount[]
 }
+
+/** An error, and the number of operations that ended with it. Errors that differ only in digits count as one. */
+type ErrorCount = readonly [text: string, count: number]
 
 /** The counts for each kind of operation, such as `get`. */
 export type RequestKindCounts = Readonly<Record<string, KindCounts>>
@@ -38,6 +45,8 @@ const REQUEST_KIND_FIELDS = ['f', ...MESSAGE_TYPE_FIELDS]
 const MAX_REQUEST_KINDS = 20
 const MAX_TRAIT_FIELDS = 50
 const MAX_TRAIT_LENGTH = 64
+const MAX_ERRORS = 5
+const MAX_ERROR_LENGTH = 200
 
 /** A part of a request that may name its kind, such as `['action', '"cancel"']`. */
 type Trait = readonly [field: string, value: string]
@@ -81,16 +90,21 @@ const createCounts = (): RequestCounts => ({
   okBeforeFaults: 0,
 })
 
-/** Counts the operations of a run by kind. It omits the failed requests of a story, which may assert that a request blocks or is rejected. */
+/**
+ * Counts the operations of a run by kind. It omits the failed requests of a story, which may assert that a request blocks or is rejected,
+ * and the operations that a violation has interrupted.
+ */
 export function countRequestKinds({
   history,
   plan,
   seed,
+  verdict,
   faultsEnded = 0,
 }: {
   readonly history: readonly Operation[]
   readonly plan: Plan
   readonly seed: number
+  readonly verdict?: string
   readonly faultsEnded?: number
 }): RequestKindCounts | undefined {
   const { storyEnd = -1 } = plan
@@ -110,19 +124,49 @@ export function countRequestKinds({
     counts.okBeforeFaults += ok
   }
   const countsTraits = seed < 20 || seed % 7 === 0
-  const kinds = new Map<string, RequestCounts & { traits?: Record<string, Record<string, RequestCounts>> }>()
+  const kinds = new Map<string, CountsOfRun>()
+  const failed = new Map<CountsOfRun, Operation[]>()
   for (const operation of history) {
     if (operation.outcome !== 'ok' && operation.invoked <= storyEnd) continue
+    if (operation.outcome === undefined && verdict === 'fail') continue
     const kind = findLabel(operation.input, REQUEST_KIND_FIELDS) ?? UNNAMED_KIND
     let counts = kinds.get(kind)
     if (counts === undefined) kinds.set(kind, (counts = createCounts()))
     count(counts, operation)
+    if (operation.outcome !== 'ok')
+      (failed.get(counts) ?? failed.set(counts, []).get(counts)!).push(operation)
     if (!countsTraits) continue
     const traits = (counts.traits ??= createRecord())
     for (const [field, value] of listTraits(operation.input))
       count(((traits[field] ??= createRecord())[value] ??= createCounts()), operation)
   }
+  for (const [counts, operations] of failed)
+    if (operations.length > counts.ok)
+      counts.errors = mergeErrors(operations.map((one) => [describeError(one), 1]))
   return kinds.size === 0 ? undefined : Object.fromEntries(kinds)
+}
+
+interface CountsOfRun extends RequestCounts {
+  traits?: Record<string, Record<string, RequestCounts>>
+  errors?: readonly ErrorCount[]
+}
+
+function describeError({ outcome, output }: Operation): string {
+  if (outcome === undefined) return 'no response until the end of the run'
+  const text = typeof output === 'string' ? output.split('\n', 1)[0] : formatHistoryValue(output)
+  return output === undefined || output === null
+    ? `"${outcome}" without a reason`
+    : truncate(text, MAX_ERROR_LENGTH)
+}
+
+/** Adds up the counts of similar errors, and returns the commonest ones. */
+export function mergeErrors(errors: readonly ErrorCount[]): ErrorCount[] {
+  const sums = new Map<string, ErrorCount>()
+  for (const [text, count] of errors) {
+    const [first, sum] = sums.get(maskDigits(text)) ?? [text, 0]
+    sums.set(maskDigits(text), [first, sum + count])
+  }
+  return [...sums.values()].sort(([, a], [, b]) => b - a).slice(0, MAX_ERRORS)
 }
 
 /** A request may have a field such as `constructor`. */
@@ -143,7 +187,8 @@ function addKinds(sum: KindCounts | undefined, more: KindCounts): KindCounts {
       : addTables(sum?.traits, more.traits, MAX_TRAIT_FIELDS, (values, other) =>
           addTables(values, other, MAX_REQUEST_KINDS, addCounts),
         )
-  return { ...addCounts(sum, more), ...(traits !== undefined && { traits }) }
+  const errors = more.errors ? mergeErrors([...(sum?.errors ?? []), ...more.errors]) : sum?.errors
+  return { ...addCounts(sum, more), ...(traits !== undefined && { traits }), ...(errors && { errors }) }
 }
 
 function addCounts(sum: RequestCounts | undefined, more: RequestCounts): RequestCounts {

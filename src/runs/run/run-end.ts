@@ -3,7 +3,7 @@ import type { RunComponents } from './recovery-phase.js'
 
 /** Returns what checks get at the end of a run. */
 export function describeRunEnd(
-  { history, injector, plan, parts, world }: RunComponents,
+  { history, injector, plan, parts, world, monitors }: RunComponents,
   recovery: Recovery | undefined,
 ): RunEnd {
   const isSteered = [parts.story, plan.schedule, plan.delays?.length, plan.losses?.length].some(Boolean)
@@ -12,6 +12,7 @@ export function describeRunEnd(
     history: history.operations(),
     faults: injector.counts(),
     calmUntil,
+    ...(monitors.steeredFrom !== undefined && { steeredFrom: monitors.steeredFrom }),
     ...(recovery && { recovery }),
   }
 }

@@ -29,6 +29,9 @@ export interface RunOutcome
   readonly unrecovered?: FailedRecovery | undefined
   /** Whether a node was killed, or its stored data was damaged. */
   readonly hasLostNode?: boolean
+  /** The servers that have taken no part in the recovery phase, and those of them that were lost for good. */
+  readonly absentServers?: readonly string[]
+  readonly lostServers?: readonly string[]
   readonly silence?: ServerSilence | undefined
   /** The first liveness check that missed its deadline, with its `load` option. */
   readonly overdue?: { readonly check: string; readonly load: boolean | undefined } | undefined
@@ -71,6 +74,8 @@ export function toRunResult(
     hasAddedRequests: _added,
     unrecovered: _load,
     hasLostNode: _lost,
+    absentServers: _absent,
+    lostServers: _lostServers,
     silence: _silence,
     overdue: _check,
     hasWaited: _waited,

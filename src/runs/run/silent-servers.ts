@@ -1,4 +1,4 @@
-/** Finds the servers that do not respond to clients after the faults. Any message to a client is a response, also a rejection. */
+/** Finds the servers that do not respond to clients after the faults, or respond only with rejections and errors. */
 import type { SimNode } from '../../engine/kernel/sim-node.js'
 import { type Micros, toMicros, toMillis } from '../../engine/kernel/time.js'
 import type { World } from '../../engine/kernel/world.js'
@@ -8,15 +8,26 @@ import type { ClientDriver, ClientLoad } from './client-driver.js'
 export interface ServerSilence {
   /** The servers that have ignored their last request. After `ServerAsker`, they have ignored all requests for the whole time limit. */
   readonly ignoring: readonly string[]
-  /** Whether a server has not responded since its last fault, perhaps because no client has asked it. */
+  /** The servers at which no operation has succeeded, although clients have asked them since the faults. It includes the silent ones. */
+  readonly failing: readonly string[]
+  /** Whether a server has served no client since its last fault or its last request, perhaps because no client has asked it again. */
   readonly hasUntested?: boolean
+  /** After `ServerAsker`: whether a server still served clients near the end. Otherwise the requests may be the cause, as if a stock is used up. */
+  readonly isServing?: boolean
 }
 
 export interface AskingOptions {
   /** The time limit, ms. */
   readonly within: number
-  /** The number of silent servers at which the clients may stop. */
-  readonly tolerated: number
+  /** The numbers of silent and of failing servers at which the clients may stop. */
+  readonly tolerated: ServerCounts
+  /** The time after which the clients stop, if only servers that respond are failing, ms. Default: `within`. */
+  readonly rejectionsWithin?: number
+}
+
+export interface ServerCounts {
+  readonly ignoring: number
+  readonly failing: number
 }
 
 /** The shortest pause of a client between two requests. */
@@ -40,20 +51,23 @@ export function findSilence(
   drivers: Iterable<ClientDriver>,
 ): ServerSilence | undefined {
   const ignoring: string[] = []
+  const failing: string[] = []
   let hasUntested = false
-  for (const { id, askedAt, respondedAt, stopped, lastPause, lastDrop } of listAskable(
+  for (const { id, askedAt, respondedAt, servedAt, stopped, lastPause, lastDrop } of listAskable(
     world,
     servers,
     drivers,
   )) {
     const stoppedAt = stopped?.at ?? -Infinity
     if (askedAt > Math.max(respondedAt, stoppedAt)) ignoring.push(id)
-    hasUntested ||= Math.max(stoppedAt, lastDrop, lastPause?.until ?? -Infinity) > respondedAt
+    const faultAt = Math.max(stoppedAt, lastDrop, lastPause?.until ?? -Infinity)
+    if (askedAt > faultAt && faultAt > servedAt) failing.push(id)
+    hasUntested ||= Math.max(faultAt, askedAt) > servedAt
   }
-  return ignoring.length > 0 || hasUntested ? { ignoring, hasUntested } : undefined
+  return ignoring.length > 0 || hasUntested ? { ignoring, failing, hasUntested } : undefined
 }
 
-/** Directs the clients' requests to the servers that have not responded since the faults ended. */
+/** Directs the clients' requests to the servers that have served no client since the faults ended. */
 export class ServerAsker {
   private readonly from: Micros
   private turns = 0
@@ -67,37 +81,59 @@ export class ServerAsker {
     this.from = world.now
   }
 
+  private get askable(): SimNode[] {
+    return listAskable(this.world, this.servers, this.drivers)
+  }
+
   private get silent(): SimNode[] {
-    return listAskable(this.world, this.servers, this.drivers).filter(
-      ({ respondedAt }) => respondedAt <= this.from,
-    )
+    return this.askable.filter(({ respondedAt }) => respondedAt <= this.from)
+  }
+
+  private get failing(): SimNode[] {
+    return this.askable.filter(({ servedAt }) => servedAt <= this.from)
+  }
+
+  /** Returns the servers to ask in turn. Beside servers that reject requests, one that has served shows whether requests can still succeed. */
+  private listTargets(): SimNode[] {
+    const { silent, failing, askable } = this
+    if (silent.length > this.options.tolerated.ignoring) return silent
+    const serving = askable.filter((node) => !failing.includes(node))
+    return failing.length > silent.length ? [...failing, ...serving.slice(0, 1)] : failing
   }
 
   of(driver: ClientDriver): ClientLoad {
     return {
       nextAfter: (now) => now + Math.max(MIN_PAUSE, Math.floor((now - this.from) / 8)),
       chooseServer: () => {
-        const targets = this.silent.filter(({ id }) => driver.servers.includes(id))
+        const targets = this.listTargets().filter(({ id }) => driver.servers.includes(id))
         return targets.at(this.turns++ % targets.length)?.id
       },
     }
   }
 
-  /** Runs until the servers have responded, or until the time limit has passed, which begins at `effectsEnd`, ms. */
+  /** Runs until the servers have served a client, or until the time limit has passed, which begins at `effectsEnd`, ms. */
   async awaitResponses(effectsEnd: number): Promise<ServerSilence> {
     const { world, options } = this
     const from = toMillis(this.from)
-    const deadline = Math.max(from, effectsEnd) + options.within
+    const { within, rejectionsWithin = within, tolerated } = options
+    const deadline = Math.max(from, effectsEnd) + within
     for (let waited = 20; ; waited *= 1.5) {
       await world.run(Math.min(from + waited, deadline))
-      if (this.silent.length <= options.tolerated || from + waited >= deadline) break
+      const isServed =
+        this.failing.length <= tolerated.failing || from + waited >= deadline - within + rejectionsWithin
+      if ((isServed && this.silent.length <= tolerated.ignoring) || from + waited >= deadline) break
     }
     // A server counts only if a client has asked it in the second half of the time, or if a request to it has ended the run.
-    const late = this.silent.filter(({ askedAt }) => askedAt >= toMicros(deadline - options.within / 2))
+    const half = toMicros(deadline - within / 2)
+    const late = this.silent.filter(({ askedAt }) => askedAt >= half)
     const crashed = world.nodes.filter(
       ({ askedAt, respondedAt, stopped }) =>
         respondedAt <= this.from && askedAt > this.from && stopped?.at === world.now,
     )
-    return { ignoring: [...late, ...crashed].map(({ id }) => id) }
+    return {
+      ignoring: [...late, ...crashed].map(({ id }) => id),
+      failing: this.failing.filter(({ askedAt }) => askedAt > this.from).map(({ id }) => id),
+      isServing: this.askable.some(({ servedAt }) => servedAt >= half),
+    }
   }
 }

@@ -13,7 +13,7 @@ import { addExtraClients } from '../scenario/node-ids.js'
 import { type OptionsTransform, runBaselines } from './baselines.js'
 import { testEachServer } from './each-server.js'
 import { getHosting } from './hosting.js'
-import { type RerunOptions, retryIfOverdue, retryWhenIdle } from './overdue-checks.js'
+import { type PlanRerunner, type RerunOptions, retryIfOverdue, retryWhenIdle } from './overdue-checks.js'
 import { type RunOutcome, toRunResult } from './run-outcome.js'
 import { createPlan, getPlanFields, type Plan, withLegacy } from './plan.js'
 import { PlanRuns } from './plan-runs.js'
@@ -37,6 +37,7 @@ import {
   type PlannedRun,
   runUnderLoad,
 } from './under-load.js'
+import { retryWithAllServers } from './unstated-quorum.js'
 import { removeImpliedChecks } from '../scenario/implied-checks.js'
 
 /** The options of one simulation, plus those for the reruns that detect nondeterminism or confirm a failure. */
@@ -100,15 +101,23 @@ export async function simulate(
   let outcome: RunOutcome
   if (typeof loaded === 'object' && loaded.verdict === 'fail' && !loaded.hasAddedRequests) outcome = loaded
   else {
-    // 2. The plan without load, because added requests can hide a violation. For most plans, this is the only attempt.
-    let plain = await attempt({})
+    const runWithoutLoad = async (rerun: PlanRerunner): Promise<RunOutcome> => {
+      // 2. The plan without load, because added requests can hide a violation. For most plans, this is the only attempt.
+      let plain = await rerun({})
 
-    // 3. Overdue checks. A liveness check that has missed its deadline is tried with requests. If it then holds, it passes with `load: true`.
-    // Without that option, a check that was waiting when the faults ended must also hold in a run without any request after them.
-    if (parts.clients)
-      plain = await retryIfOverdue(plain, attempt, runs, getLoadOptions(parts, plan, 'during'))
-    if (parts.clients && plan.probes !== false) plain = await retryWhenIdle(plain, attempt, runs, parts)
+      // 3. Overdue checks. A liveness check that has missed its deadline is tried with requests. If it then holds, it passes with `load: true`.
+      // Without that option, a check that was waiting when the faults ended must also hold in a run without any request after them.
+      if (!parts.clients) return plain
+      plain = await retryIfOverdue(plain, rerun, runs, getLoadOptions(parts, plan, 'during'))
+      return plan.probes === false ? plain : retryWhenIdle(plain, rerun, runs, parts)
+    }
+    const plain = await runWithoutLoad(attempt)
     outcome = runs.conclude(loaded === undefined ? plain : combineOutcomes(plain, loaded))
+
+    // If nothing states the quorum, a liveness check that has failed without some servers is tried with all. If it then holds, that is a gap.
+    outcome = await retryWithAllServers({ ...planned, run: runAttempt }, outcome, () =>
+      runWithoutLoad((variation) => attempt({ ...variation, cutOff: [] })),
+    )
 
     // 4. Programs get their load only after a pass. If that run does not pass, its plan is reported.
     const load =

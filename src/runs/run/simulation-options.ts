@@ -51,7 +51,9 @@ export interface SimulationOptions {
   readonly load?: RecoveryLoadOptions | undefined
   /** Whether clients send no requests after the faults, not even the planned ones that are late. */
   readonly isIdle?: boolean
-  /** Replaces the recovery phase: clients ask each server, until at most `tolerated` servers have not responded. */
+  /** The servers that stay cut off in the recovery phase. Default: the seed chooses them, and leaves a quorum. */
+  readonly cutOff?: readonly string[]
+  /** Replaces the recovery phase: clients ask each server, until no more servers than `tolerated` are silent or reject requests. */
   readonly asking?: AskingOptions
   readonly globalsUse?: GlobalsUse
   /** The names of checks to skip. The recovery phase keeps its length. */

@@ -5,11 +5,14 @@ import {
   findEmitterClass,
   getErrorDetails,
   formatValue,
+  findRunningPackage,
   findThrowingPackage,
   findThrowLocation,
   appendErrorHint,
   appendLocation,
 } from '../../engine/input/index.js'
+import { outsideHandlers } from '../../engine/kernel/guard/index.js'
+import type { MissingHandlerError } from '../../engine/kernel/missing-handler.js'
 import type { SimNode } from '../../engine/kernel/sim-node.js'
 import type { World } from '../../engine/kernel/world.js'
 import type { Check } from '../../checks/check/check.js'
@@ -195,3 +198,17 @@ export const tagConformanceViolation = (violation: Violation, checks: readonly C
   checks.some(({ name, kind }) => name === violation.check && kind === 'conformance')
     ? { ...violation, kind: 'conformance' }
     : violation
+
+export function createEndlessViolation(error: Error, node: SimNode): Violation {
+  const at = findThrowLocation(error)
+  const inside = findRunningPackage(error)
+  const where = inside === undefined ? at && `at ${at.place}` : `in ${inside}`
+  const message = `${node.id} does not return from the loop${where === undefined ? '' : ` ${where}`}: ${error.message}`
+  return { check: 'handlers-return', message, ...at }
+}
+
+export function createMissingHandlerViolation(error: MissingHandlerError, node: SimNode): Violation {
+  const at = outsideHandlers(() => findThrowLocation(error))
+  const message = error.message + (at === undefined ? '' : `. ${error.origin} at ${at.place}`)
+  return { check: 'no-uncaught-errors', message, finding: `${node.id} lacks ${error.method}`, ...at }
+}

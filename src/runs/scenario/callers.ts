@@ -226,6 +226,8 @@ export class ServerChoice {
   private named: NodeId | undefined
   /** For a client that has no `names` because it finds a leader by itself: the servers that it may ask first. */
   declare readonly anyOf?: readonly NodeId[]
+  /** The server that has named the current target as the leader. */
+  referrer: NodeId | undefined
 
   constructor(
     readonly names: readonly NodeId[],
@@ -242,14 +244,16 @@ export class ServerChoice {
    */
   goOn(): void {
     const { named, names } = this
-    this.named = undefined
+    this.named = this.referrer = undefined
     this.position = (this.position + 1) % names.length
     if (this.current === named) this.position = (this.position + 1) % names.length
   }
 
   /** Switches to a server that has not been tried, preferably `leader`. Returns false if there is none. */
   avoid(asked: readonly NodeId[], leader: NodeId | undefined): boolean {
-    if (leader !== undefined && !asked.includes(leader)) this.named = leader
+    const isRedirect = leader !== undefined && !asked.includes(leader)
+    this.referrer = isRedirect ? asked.at(-1) : undefined
+    if (isRedirect) this.named = leader
     else if (this.names.every((name) => asked.includes(name))) return false
     else while (asked.includes(this.current)) this.goOn()
     return true
@@ -287,6 +291,7 @@ class Caller implements ClientProcess {
     let left = options.retries
     let hadNoEffect = true
     this.hasGivenUp = false
+    servers.referrer = undefined
     // Each attempt tries servers until one does not throw a `Refusal`, or all have thrown one.
     for (let refused: NodeId[] = []; ;)
       try {

@@ -1,6 +1,12 @@
+import { shareAcrossCopies } from '../../engine/input/copies.js'
 import { invalidValue } from '../../engine/input/index.js'
 import { isObjectOrFunction } from '../../engine/input/is-object.js'
 import { copyHooks } from '../../engine/kernel/scenario-copies.js'
+
+const externals = shareAcrossCopies('external', new WeakSet<object>())
+
+/** Returns whether `external` has declared an object. */
+export const isExternal = (object: object): boolean => externals.has(object)
 
 /**
  * Declares that an object stands for a service outside the simulated nodes, such as a payment provider. All servers may share it, and it
@@ -19,5 +25,6 @@ import { copyHooks } from '../../engine/kernel/scenario-copies.js'
  */
 export function external<T extends object>(service: T): T {
   if (!isObjectOrFunction(service)) throw invalidValue('external', 'an object or a function', service)
+  externals.add(service)
   return copyHooks.shareService?.(service) ?? service
 }

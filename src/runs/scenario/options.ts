@@ -17,8 +17,8 @@ export interface Servers<F = ProcessFactory, Name = string> {
   /** The names of the nodes. Default: n1, n2, … */
   readonly names?: readonly (Name & string)[] | readonly string[]
   /**
-   * The number of healthy servers that the system needs to make progress. Default: what a ready protocol requires, or a majority. If
-   * cluster membership changes during a run, set it to `count`, because the current quorum may need any of the servers.
+   * The number of healthy servers that the system needs to make progress. Default: what a ready protocol requires. Without either,
+   * a test is undecided if three or more servers recover together, but not with a majority. If cluster membership changes during a run, set it to `count`, because the current quorum may need any of the servers.
    */
   readonly quorum?: number
   /** Names for some servers, which faults can use: `{ payment: 'n3', storage: ['n4', 'n5'] }`. Default: none. */

@@ -34,7 +34,13 @@ import { OrderedRuns } from './ordered-runs.js'
 import { type RunSummary, type SmokeResult, preventsCampaignPass } from '../run/run-result.js'
 import { run, seedRunner } from '../run/run.js'
 import type { Strategy } from '../run/strategies/index.js'
-import { confirmFailures, examineChecks, Repetition, runFromSnapshot } from './probes/index.js'
+import {
+  confirmFailures,
+  examineChecks,
+  Repetition,
+  runFromSnapshot,
+  testMajorities,
+} from './probes/index.js'
 import { OuterStateSnapshot } from './reflection/outer-state.js'
 import { instantiateScenario } from '../run/scenario-instance.js'
 import { RunRecord, withRecord } from '../run/run-record.js'
@@ -169,16 +175,21 @@ export async function campaign(scenario: Scenario, given: CampaignOptions): Prom
   if (failure !== undefined) return withFailure(result, failure)
   const rerun: ReviewContext['rerun'] = async (run) =>
     (await runFromSnapshot(outer, scenario, toRerunOptions(run, mutant))).result
-  const examined = await examineChecks(recorded, {
+  const probing = {
     ...(parameters && { parameters }),
     ...(mutant && { mutant }),
     ...(signal && { signal }),
     outer,
-  })
+  }
+  const examined = await examineChecks(recorded, probing)
+  const majorities = { gaps: await testMajorities(recorded, result.runs, probing) }
   const searches = result.runs >= ENOUGH_RUNS
   const long = await addLongRuns(recorded, result, { parameters, mutant, strategy, signal, outer, searches })
-  const probed = [repetition.sharedState, examined].reduce(addProbeFindings, addExtraRefusals(long, record))
-  return addReview(listGaps(addReview(probed, examined)), await reviewRecord(record, scenario, { rerun }))
+  const probed = [repetition.sharedState, examined, majorities].reduce(
+    addProbeFindings,
+    addExtraRefusals(long, record),
+  )
+  return addReview(listGaps(probed), await reviewRecord(record, scenario, { rerun }))
 }
 
 /** Returns a result whose `gaps` has all that the runs have left untested, without what the scenario allows. */

@@ -1,7 +1,13 @@
 /** Finds the operations that a campaign has not tested, because they failed. Checks of the history learn little from a failed operation. */
 import { formatCount } from '../../engine/input/format-count.js'
 import type { Gap } from '../../engine/input/gap.js'
-import { ALL_KINDS, type KindCounts, type RequestCounts, UNNAMED_KIND } from '../run/request-kinds.js'
+import {
+  ALL_KINDS,
+  type KindCounts,
+  mergeErrors,
+  type RequestCounts,
+  UNNAMED_KIND,
+} from '../run/request-kinds.js'
 import { type CampaignResult, ENOUGH_RUNS } from './campaign-result.js'
 
 /** The share of operations that must succeed, either in all or before the first fault. */
@@ -16,6 +22,14 @@ const COMMON_TRAIT_SHARE = 0.2
 
 const FIND_ERRORS = 'The errors are in the `history` of each run, and `seedbed run --stats` counts them'
 
+/** The number of runs, and the distance in standard errors, from which further seeds would not lift a share of successes over its limit. */
+const CONCLUSIVE = { runs: 10, standardErrors: 3 }
+
+function describeErrors(kinds: readonly KindCounts[]): string {
+  const [commonest] = mergeErrors(kinds.flatMap(({ errors = [] }) => errors))
+  return commonest === undefined ? FIND_ERRORS : `The commonest error is: ${commonest[0]}`
+}
+
 /** Returns the percentage of operations that have succeeded, if there were any. It is rounded down, so that 100 means all. */
 export function getSuccessPercent({
   operations: { ok, fail, info, open },
@@ -25,8 +39,12 @@ export function getSuccessPercent({
 }
 
 /** Returns the gaps of operations that so many attempts have shown that further seeds would not close them. */
-export const findSettledGaps = (result: CampaignResult): Gap[] =>
-  result.runs < ENOUGH_RUNS ? [] : findOperationGaps(result, ENOUGH_ATTEMPTS)
+export function findSettledGaps(result: CampaignResult): Gap[] {
+  const { runs, requestKinds = {} } = result
+  const ofShare =
+    runs < CONCLUSIVE.runs ? [] : findFewSuccesses(Object.values(requestKinds), CONCLUSIVE.standardErrors)
+  return [...ofShare, ...(runs < ENOUGH_RUNS ? [] : findOperationGaps(result, ENOUGH_ATTEMPTS))]
+}
 
 /**
  * Returns the gaps of operations. If none has succeeded, a default `sometimes` state reports that instead.
@@ -82,7 +100,7 @@ function findGapsOfTraits(kind: string, { traits }: KindCounts, least: number): 
 
 function findGapOfKind(
   kind: string,
-  counts: RequestCounts,
+  counts: KindCounts,
   label = isNamed(kind) ? ` "${kind}"` : '',
 ): Gap | undefined {
   const describe = (count: number): string => formatCount(count, 'operation') + label
@@ -90,7 +108,7 @@ function findGapOfKind(
     return {
       code: 'operation-never-succeeds',
       subject: kind,
-      message: `none of ${describe(counts.all)} succeeded, so no check has seen a response to one. Correct the request or its handler. ${FIND_ERRORS}`,
+      message: `none of ${describe(counts.all)} succeeded, so no check has seen a response to one. Correct the request or its handler. ${describeErrors([counts])}`,
     }
   if (counts.duringFaults === 0 || counts.okDuringFaults > 0) return undefined
   return {
@@ -100,10 +118,13 @@ function findGapOfKind(
   }
 }
 
-function findFewSuccesses(kinds: readonly RequestCounts[]): Gap[] {
+/** @param margin - the number of standard errors by which the shares must be too low */
+function findFewSuccesses(kinds: readonly KindCounts[], margin = 0): Gap[] {
   const sum = (field: keyof RequestCounts): number => kinds.reduce((total, one) => total + one[field], 0)
   const [ok, all, okCalm, calm] = [sum('ok'), sum('all'), sum('okBeforeFaults'), sum('beforeFaults')]
-  if (ok >= MIN_SUCCESS_RATIO * all || okCalm >= MIN_SUCCESS_RATIO * calm) return []
-  const message = `only ${Math.floor((100 * ok) / all)} % of ${formatCount(all, 'operation')} succeeded, and ${Math.floor((100 * okCalm) / calm)} % before the first fault, so the checks had little to evaluate. Give the clients retries or a longer timeout. ${FIND_ERRORS}`
+  const getMinimum = (count: number): number =>
+    MIN_SUCCESS_RATIO * count - margin * Math.sqrt(MIN_SUCCESS_RATIO * (1 - MIN_SUCCESS_RATIO) * count)
+  if (ok >= getMinimum(all) || okCalm >= getMinimum(calm)) return []
+  const message = `only ${Math.floor((100 * ok) / all)} % of ${formatCount(all, 'operation')} succeeded, and ${Math.floor((100 * okCalm) / calm)} % before the first fault, so the checks had little to evaluate. Correct the cause, or let the clients retry or wait longer. ${describeErrors(kinds)}`
   return [{ code: 'few-successes', subject: 'operations', message }]
 }

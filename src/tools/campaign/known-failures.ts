@@ -109,6 +109,10 @@ export class KnownFailures {
       return {
         ...first,
         ...(last.tried && { tried: last.tried }),
+        // The known failure has cut the operations of the first run short.
+        operations: summary.operations,
+        ...(summary.requestKinds && { requestKinds: summary.requestKinds }),
+        ...(summary.gaps && { gaps: summary.gaps }),
         reached: [...new Set([...first.reached, ...last.reached])],
       }
     const recorded = await recordUnlessPassed(await this.runPlan(last, scenario, true), getTraceWidth())

@@ -80,6 +80,9 @@ const DOWN_AFTER_STEPS = 3000
 /** The time that n1 gets to handle a message, ms. */
 const PAUSE = 2
 
+/** The longest time for which n1 runs on after the script, ms. It may repeat many messages that nobody will confirm. */
+const AFTERMATH = 500
+
 /** A message that n1 has sent or received, or its crash. @public */
 export interface Line {
   readonly at: number
@@ -417,6 +420,7 @@ const keepsTheRule = (transcript: Transcript, names: Names, longest: number): Ch
   monitor(run) {
     const lines: Line[] = []
     const said: Line[] = []
+    let lastEnd = Infinity
     Object.assign(transcript, { lines, said, handling: undefined, crashed: undefined, steps: undefined })
     const add = ({ from, to, body }: MessageView): undefined => {
       lines.push({ at: run.now(), from, to, body })
@@ -429,7 +433,9 @@ const keepsTheRule = (transcript: Transcript, names: Names, longest: number): Ch
       },
       received: (message) =>
         message.to === names.tested && message.from !== names.tested ? add(message) : undefined,
+      operates: (isBegun) => void (lastEnd = isBegun || run.fairPhase === undefined ? Infinity : run.now()),
       changed({ id, up }): undefined {
+        if (run.now() > lastEnd + AFTERMATH) run.stop?.()
         if (up) return
         transcript.crashed ??= run.now()
         if (lines.at(-1)?.to !== undefined) lines.push({ at: run.now(), from: id })

@@ -48,7 +48,7 @@ const judge = (check: Check | Check[], script: Script, faults: (Fault | Written)
   run(
     scenario({
       name: 'speaking',
-      servers: { count: 3, process: speaker(script) },
+      servers: { count: 3, quorum: 2, process: speaker(script) },
       duration: 100,
       faults,
       faultModel: everyFaultBut('byzantine'),

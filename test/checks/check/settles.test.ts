@@ -58,7 +58,7 @@ describe('the settles() check', () => {
     const verdictWith = async (check: Check) => {
       const damaged = scenario({
         name: 'three',
-        servers: { count: 3, process },
+        servers: { count: 3, quorum: 2, process },
         // A server with a damaged disk keeps running, but is never part of the healed quorum.
         faults: [at(20).fault('corrupt-record', { node: 'n3' })],
         faultModel: { survives: ['corrupt-record'] },

@@ -174,6 +174,7 @@ describe('a cluster member loaded from a file', () => {
 
   it('passes a campaign without warnings although it opens no socket', async () => {
     const servers = cluster(file, {
+      quorum: 3,
       start({ peers, call, onCall }, { Counter }) {
         onCall(() => new Counter().number)
         return { count: () => call(peers[0], 'count') }

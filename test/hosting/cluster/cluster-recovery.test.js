@@ -1,6 +1,7 @@
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import net from 'node:net'
-import { at, callers, run, scenario, settles } from 'seedbed'
+import { at, callers, ensure, recovers, run, scenario, settles } from 'seedbed'
+import { judgeCampaign } from 'seedbed/campaign'
 import { cluster, memberClient } from 'seedbed/node'
 import { expect, test } from 'vitest'
 
@@ -106,3 +107,76 @@ test.each([
     expect((await run(parsing, { seed: 0, plan: { faults: [], operations, legacy } })).verdict).toBe(verdict)
   },
 )
+
+async function judge(servers, checks) {
+  const clients = callers(memberClient({ at: 'any', timeout: 100 }), {
+    count: 1,
+    requests: 3,
+    request: () => ({ f: 'write' }),
+  })
+  const { reasons } = await judgeCampaign(
+    scenario({ name: 'members', servers, clients, duration: 100, checks }),
+    { seeds: 10, shrink: 0 },
+  )
+  return reasons.map(({ kind, gap }) => gap?.code ?? kind)
+}
+
+const beside = { db: () => ({}) }
+
+test.each([
+  ['a majority', 2, {}, []],
+  ['all members', 3, {}, ['quorum-not-stated']],
+  ['all members', 3, { quorum: 3 }, []],
+  ['all members', 3, { quorum: 2 }, ['violation']],
+  ['all members', 3, { beside }, ['quorum-not-stated']],
+  ['all members', 3, { beside, quorum: 3 }, []],
+  ['all members', 3, { beside, quorum: 2 }, ['violation']],
+  ['a majority', 2, { beside, quorum: 2 }, []],
+])('a cluster that needs %s (%i), with the options %o, gives %j', async (_, needed, options, reasons) => {
+  const start = ({ peers, send, onMessage }) => {
+    let confirm
+    onMessage((message, from) => (message === 'ask' ? send(from, 'yes') : confirm(from)))
+    return {
+      write: () =>
+        new Promise((resolve) => {
+          const confirmed = new Set()
+          confirm = (from) => confirmed.add(from).size + 1 >= needed && resolve('done')
+          for (const peer of peers) send(peer, 'ask')
+        }),
+    }
+  }
+  expect(await judge(cluster(start, options), [recovers({ within: 1500 })])).toEqual(reasons)
+})
+
+test.each([
+  ['a copy', ['check-sees-no-change'], (account) => ({ balance: account.balance })],
+  [
+    'a view of a copy',
+    ['check-sees-no-change'],
+    (account) => ({ balance: account.balance }),
+    ({ balance }) => ({ balance }),
+  ],
+  [
+    'a getter',
+    [],
+    (account) => ({
+      get balance() {
+        return account.balance
+      },
+    }),
+  ],
+  [
+    'a constant sum',
+    [],
+    (account) => ({ account }),
+    ({ account }) => ({ balance: account.balance + account.paid }),
+  ],
+])('a check that reads %s of a member gives %j', async (_, reasons, expose, view) => {
+  const start = async () => {
+    await new Promise((resolve) => setTimeout(resolve, 1))
+    const account = { balance: 1000, paid: 0 }
+    return Object.assign(expose(account), { write: () => (account.paid++, --account.balance) })
+  }
+  const covered = ensure('covered', ({ n1 }) => n1.view.balance >= 0)
+  expect(await judge(cluster(start, { count: 1, ...(view && { view }) }), [covered])).toEqual(reasons)
+})

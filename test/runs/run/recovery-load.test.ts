@@ -249,7 +249,24 @@ describe('the recovery of each server', () => {
       ['server-stays-silent:n3'],
       (id, again) => (again || id === 'n2' ? silence() : 1),
     ],
-    ['rejects requests after a restart', [], (_, again) => (again ? refuse() : 1)],
+    ['rejects requests after a restart', ['server-keeps-rejecting:n3'], (_, again) => (again ? refuse() : 1)],
+    [
+      'fails with an error after a restart',
+      ['server-keeps-rejecting:n3'],
+      (_, again) => (again ? Promise.reject(new Error('still starting')) : 1),
+    ],
+    ['rejects requests for a while', [], (_, again, env) => (again && env.now() < 2500 ? refuse() : 1)],
+    ['always rejects requests, as a follower', [], (id) => (id === 'n1' ? 1 : refuse())],
+    [
+      'redirects clients after a restart',
+      [],
+      (_, again) => (again ? Promise.reject(new Refusal('moved', { leader: 'n2' })) : 1),
+    ],
+    [
+      'hangs, but rejects requests without faults',
+      ['server-stays-silent:n3'],
+      (id, again) => (again ? silence() : id === 'n1' ? 1 : refuse()),
+    ],
     ['responds late', [], (_, again, env) => (again && env.now() < 2500 ? silence() : 1)],
     ['is always silent', [], (id) => (id === 'n1' ? 1 : silence())],
   ])('a server that %s has the gaps %j', async (_, gaps, serve) =>

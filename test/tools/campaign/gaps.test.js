@@ -7,6 +7,7 @@ import { judgeCampaign } from 'seedbed/campaign'
 import { explore, worldModel } from 'seedbed/explore'
 import { holds, planFor } from 'seedbed/fast-check'
 import { campaign } from 'seedbed/search'
+import { listSettledEntries } from '../../../src/runs/search/more-seeds.js'
 import { findOperationGaps } from '../../../src/runs/search/operation-gaps.js'
 import { limitFurtherSeeds } from '../../further-seeds.js'
 
@@ -148,6 +149,15 @@ describe('operations', () => {
     ],
     ['mostly fail under faults', [], shop(() => 'done', { faults: [at(20).crash('shop').lasting(380)] })],
   ])('that %s give %j', async (_, entries, one) => expect(await judged(one, { seeds: 10 })).toEqual(entries))
+
+  it('that mostly fail show their commonest error, and need no further seeds', async () => {
+    const { reasons, result } = await judgeCampaign(
+      shop((_, env) => unless(env.random('ok').chance(0.1))),
+      { seeds: 10 },
+    )
+    expect(reasons[0].message).toMatch(/The commonest error is: .*no\n/)
+    expect(listSettledEntries(result)).toEqual(['few-successes:operations'])
+  })
 
   const sending = (request, isFine, parts) =>
     shop((one) => unless(isFine(JSON.stringify(one))), { clients: callers('shop', { request }), ...parts })

@@ -114,6 +114,14 @@ it('a scripted test with furtherFaults finds a new violation behind a known one'
   expect(reasons[0].message).toContain('violates behind')
 })
 
+it('a known failure that interrupts the last request of a story leaves no gap', async () => {
+  const script = story(systemOf([NEVER_RESTARTS]), async (sim) => void (await sim.ask('c1', 'other')), {
+    furtherFaults: 1,
+  })
+  const { reasons } = await judgeCampaign(script, { seeds: 3, shrink: 0, accepted: ['other: any violation'] })
+  expect(reasons).toEqual([])
+})
+
 it('a new violation is reported if it occurs while a known failure is rerun without faults', async () => {
   const needsFaults: Check = {
     name: 'calm',

@@ -10,6 +10,7 @@ import { rejectUnknownPlanFields } from '../plan-schema.js'
 import type { RunResult } from '../run-result.js'
 import { run, RUN_OPTION_RULES, type RunOptions, seedPlanner } from '../run.js'
 import { instantiateScenario } from '../scenario-instance.js'
+import { ExternalState } from './external-state.js'
 import { RecordingSim } from './live-sim.js'
 import { type Move, parseMoves } from './moves.js'
 import type { LiveSim } from './types.js'
@@ -85,12 +86,14 @@ export async function createSim(given: Scenario, options: SimOptions = {}): Prom
       `the failure has the mutant "${failure.mutant}". Pass it as this option`,
     )
   const code = { parameters, ...(mutant && { mutant }) }
-  const hasStory = instantiateScenario(given, code).parts.story !== undefined
+  const { parts } = instantiateScenario(given, code)
+  const hasStory = parts.story !== undefined
   if (plan === false && hasStory)
     throw new InputError('createSim', `"${given.name}" has a story. Pass plan: true to watch it`)
   if (typeof plan === 'object') rejectUnknownPlanFields(plan)
   if (failure?.plan.storyEnd !== undefined && !hasStory)
     throw new InputError('createSim.failure', 'it is from a story. Pass that story as the scenario')
+  const externals = await ExternalState.of(parts)
   // A generator draws its faults during a run, so only a run shows the whole plan of a seed.
   const complete =
     plan === true
@@ -107,6 +110,7 @@ export async function createSim(given: Scenario, options: SimOptions = {}): Prom
     seed,
     plan: complete,
     isBeside: plan !== false,
+    externals,
   }
   return RecordingSim.start({ ...subject, options: rest }, parseMoves(moves))
 }

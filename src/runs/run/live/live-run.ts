@@ -10,6 +10,7 @@ import type { RunResult } from '../run-result.js'
 import { instantiateScenario, type ScenarioInstance } from '../scenario-instance.js'
 import { simulate, type SimulateOptions } from '../simulate.js'
 import type { OutsideCaller, StoryWaits } from '../story/waits.js'
+import type { ExternalState } from './external-state.js'
 import { MoveLog } from './move-log.js'
 import { makeMove, type Move } from './moves.js'
 import { OpenCalls } from './open-calls.js'
@@ -21,6 +22,7 @@ export interface LiveSubject extends Pick<ScenarioInstance, 'scenario' | 'parame
   readonly plan: Plan
   /** Whether the faults and requests of the plan run beside the caller's moves. Otherwise the moves are a story. */
   readonly isBeside: boolean
+  readonly externals: ExternalState | undefined
   readonly options: Pick<SimulateOptions, 'quiet' | 'guard' | 'outsideModel'>
 }
 
@@ -36,17 +38,20 @@ function runScript(
   subject: LiveSubject,
   script: (stage: Stage) => unknown,
   options: SimulateOptions,
+  live?: LiveRun,
 ): Promise<RunResult> {
-  const { seed, plan, isBeside } = subject
+  const { seed, plan, isBeside, externals } = subject
   const reseeder = new Reseeder()
   let site: RunComponents
   const play = (sim: Sim): unknown => script({ sim, site, reseed: (other) => reseeder.reseed(other, site) })
   const scenario: Scenario = isBeside ? subject.scenario : story(subject.scenario, play)
+  externals?.switchTo()
   return simulate(instantiateScenario(scenario, subject), plan, seed, {
     ...subject.options,
     ...options,
     ...(isBeside && { companion: play }),
-    steering: () => reseeder.createSteer(),
+    // Each simulation calls this before it creates its nodes.
+    steering: () => (externals?.switchTo(live), reseeder.createSteer()),
     observe: (parts, trace) => options.observe?.((site = parts), trace),
   })
 }
@@ -70,9 +75,11 @@ export class LiveRun implements OutsideCaller {
   private onStart: (() => void) | undefined
   private finished!: Promise<void>
 
+  private constructor(private readonly externals: ExternalState | undefined) {}
+
   /** @throws (rejects) InputError if the scenario cannot start */
   static async start(subject: LiveSubject): Promise<LiveRun> {
-    const run = new LiveRun()
+    const run = new LiveRun(subject.externals)
     const started = new Promise<void>((resolve) => (run.onStart = resolve))
     const script = (stage: Stage): Promise<never> => {
       run.stage = stage
@@ -84,7 +91,7 @@ export class LiveRun implements OutsideCaller {
       run.log = new MoveLog(world)
     }
     // The cheap mode of the determinism guard would report only after the run.
-    run.finished = runScript(subject, script, { caller: run, observe, watchesClosely: true }).then(
+    run.finished = runScript(subject, script, { caller: run, observe, watchesClosely: true }, run).then(
       () => undefined,
       (error: Error) => run.stop(error),
     )
@@ -107,6 +114,7 @@ export class LiveRun implements OutsideCaller {
     // `Promise.all` may be about to await the other call.
     if (this.calls.findMissingAwait())
       return afterMicrotasks(() => this.calls.reportMissingAwait() ?? this.goOn())
+    this.externals?.switchTo(this)
     this.wake?.resolve()
     this.wake = undefined
   }
@@ -198,5 +206,5 @@ export async function finishRun(
 export const createDivergenceError = (method: string): InputError =>
   new InputError(
     method,
-    'the same moves have led to another run. Do not change the fields of a process, and keep the state of the nodes out of modules and closures',
+    'the same moves have led to another run. Do not change the fields of a process, and keep the state of the nodes out of modules and closures. Call external in build',
   )

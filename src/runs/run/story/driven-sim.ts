@@ -127,7 +127,7 @@ export class DrivenSim implements Sim {
   }
 
   expire(node: NodeRef, name: string): Promise<boolean> {
-    const { world } = this.#controls.site
+    const { world, monitors } = this.#controls.site
     const own = world.nodeNamed(this.#nodes.one(node, 'expire').id)
     checkSecondArgument('sim.expire', name, 'timer name')
     if (own.lastEnv?.host)
@@ -138,6 +138,7 @@ export class DrivenSim implements Sim {
     world.actFirst(() => {
       const timer = own.timers.get(name)
       value = timer?.armed === true
+      if (value && timer!.deadline > world.now) monitors.steered(true)
       if (value) world.timers.expire(own, timer!)
     })
     return this.#controls.waits.add(call, {
@@ -285,7 +286,7 @@ export class DrivenSim implements Sim {
     filter: MessageFilter,
     options: SimWaitOptions | undefined,
   ): Promise<SimMessage> {
-    const { messages } = this.#controls
+    const { messages, site } = this.#controls
     const call = this.#controls.called(action)
     const matches = createMatcher(this.#controls, filter, action, () => call)
     let value: SimMessage | undefined
@@ -293,8 +294,10 @@ export class DrivenSim implements Sim {
       if (value !== undefined) return { value }
       value = messages.list(matches).at(0)
       if (value !== undefined && action === 'lose') messages.countFault(action)()
-      if (value !== undefined) messages.take(value, action)
-      else if (messages.isMessage(filter))
+      if (value !== undefined) {
+        site.monitors.steered()
+        messages.take(value, action)
+      } else if (messages.isMessage(filter))
         throw call.error(
           `${describeMessage(filter)} is no longer under way. sim.hold() keeps messages from arriving`,
         )
@@ -304,7 +307,7 @@ export class DrivenSim implements Sim {
   }
 
   #addRule(action: 'hold' | 'loseAll', filter: MessageFilter): FaultHandle {
-    const { messages, faults, rules } = this.#controls
+    const { messages, faults, rules, site } = this.#controls
     const call = this.#controls.called(action)
     const countEffect = messages.countFault(action)
     const rule = {
@@ -313,6 +316,7 @@ export class DrivenSim implements Sim {
       applied() {
         rules.set(call, true)
         countEffect()
+        site.monitors.steered()
       },
     }
     if (typeof filter !== 'function' && !messages.isMessage(filter) && Object.keys(filter).length > 0)

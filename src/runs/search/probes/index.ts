@@ -15,3 +15,6 @@ export { findSharing, SHARED_STATE_CHECK, type SharingTrial } from './sharing.js
 
 // Can each check fail, and does it read fields that exist?
 export { examineChecks } from './examine/examine-checks.js'
+
+// Does a cluster without `quorum` recover with a bare majority?
+export { testMajorities } from './majorities.js'

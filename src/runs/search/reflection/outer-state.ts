@@ -248,6 +248,16 @@ export class OuterStateSnapshot {
     )
   }
 
+  /** Returns the objects and functions that the snapshot has visited. */
+  objects(): object[] {
+    return [...this.holders.keys()]
+  }
+
+  /** Undoes those changes since the snapshot that can be undone. */
+  restore(): void {
+    for (const [object, contents] of this.changedObjects()) if (this.canRestore(object)) contents.restore()
+  }
+
   private changedObjects(): [object, ObjectSnapshot][] {
     return [...this.holders].flatMap(([object, { contents }]): [object, ObjectSnapshot][] =>
       contents.isSame() ? [] : [[object, contents]],
