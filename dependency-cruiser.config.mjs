@@ -272,6 +272,8 @@ const alsoImported = {
   init: [...publicSources, '^servers/by-word\\.ts$'],
   load: [...publicSources, '^scenarios/by-name\\.ts$'],
   check: ['^src/engine/kernel/(error-message|hash|member-state)\\.ts$'],
+  // A live simulation restores `external` objects before it repeats its moves.
+  run: ['^src/runs/search/reflection/external-objects\\.ts$'],
   campaign: publicSources,
   cluster: [plugIn, '^src/index\\.ts$'],
   // Code that a member loads may import seedbed, and gets the test's copy.

@@ -4,6 +4,7 @@ import { shareAcrossCopies } from '../../engine/input/copies.js'
 
 const externals = shareAcrossCopies('external', new WeakSet<object>())
 
+/** Returns whether `external` has declared an object. */
 export const isExternal = (object: object): boolean => externals.has(object)
 
 /** The objects that `external` returns during `withExternals`. */

@@ -14,3 +14,6 @@ export { SHARED_STATE_CHECK } from './sharing.js'
 
 // Can each check fail, and does it read fields that exist?
 export { examineChecks } from './examine/examine-checks.js'
+
+// Does a cluster without `quorum` recover with a bare majority?
+export { testMajorities } from './majorities.js'
