@@ -43,6 +43,7 @@ shareClassIdentity('EndlessError', EndlessError)
  */
 export class StepLimit implements StepBudget {
   effects = 0
+  total = 0
   hasStopped = false
   private readonly pulse = getThreadHeartbeat()
   private spent = 0
@@ -80,6 +81,7 @@ export class StepLimit implements StepBudget {
   /** Charges steps to the current event, and returns how many remain before the infinite-loop limit. */
   private spend(steps: number): number {
     this.spent += steps
+    this.total += steps
     return this.limit - this.spent - this.effects * STEP_COST_PER_SIDE_EFFECT
   }
 

@@ -1,6 +1,7 @@
 import type { Fault, PlanBounds } from '../../engine/faults/index.js'
-import type { Steer } from '../../engine/kernel/index.js'
+import type { Micros, Steer } from '../../engine/kernel/index.js'
 import type { SimNode } from '../../engine/kernel/sim-node.js'
+import type { Turn } from '../../engine/kernel/turn.js'
 import type { StateWindow, Trace, TraceEvent } from '../../engine/trace/index.js'
 import type { SetUpResults } from '../scenario/set-up.js'
 import type { RecoveryLoadOptions } from './recovery-load.js'
@@ -15,6 +16,11 @@ export type RandomSteering = (now: () => number) => Steer
 
 /** Called just before a process handles an event. */
 export type OnStep = (event: TraceEvent, process: object | null, node: SimNode) => void
+
+/** Measures the cost of events. It is called after each one, in all simulations of a plan. */
+export interface EventMeter {
+  handled(node: SimNode, turn: Turn, now: Micros): void
+}
 
 /** The data to keep in addition to the verdict, and whether faults may exceed the fault model. `RunOptions` describes the public fields. */
 export interface SimulationOptions {
@@ -42,6 +48,7 @@ export interface SimulationOptions {
   readonly readFaults?: (faults: readonly Fault[], bounds: PlanBounds) => readonly Fault[]
   /** Selects which extra data `src/hosting` collects about the real programs in this run. */
   readonly observes?: string
+  readonly meter?: EventMeter | undefined
   readonly steering?: RandomSteering
   /** A script that runs beside the plan. */
   readonly companion?: (sim: Sim) => unknown

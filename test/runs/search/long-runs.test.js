@@ -128,6 +128,54 @@ it('only warns of a failure that needs the warp', async () => {
   expect(warnings).toEqual([expect.stringMatching(/violated never-stalls.*no run without this shortcut/)])
 })
 
+describe('a server that catches up on its ticks', () => {
+  /** Returns the note of a campaign, and the most ticks that one server has handled. */
+  async function catchUp(onTick, tick = 20) {
+    let most = 0
+    class Game {
+      ticks = 0
+      log = []
+      #log = []
+      constructor(env) {
+        this.env = env
+      }
+      start() {
+        this.timeout()
+      }
+      timeout() {
+        for (const due = this.env.uptime() / tick; this.ticks < due; this.ticks++) onTick(this, this.#log)
+        most = Math.max(most, this.ticks)
+        this.env.setTimer('tick', 200)
+      }
+    }
+    const { verdict, result } = await judge(plain({ servers: { count: 1, process: Game } }))
+    expect(verdict).toBe('pass')
+    return { note: result.notExamined?.find((text) => text.startsWith('long runs')), most }
+  }
+
+  it.each([
+    ['reads the clock', ({ env }) => env.now()],
+    ['logs', ({ env }) => env.log('tick')],
+    ['fills a field', ({ log, ticks }) => log.push({ ticks })],
+    ['fills a private field', ({ ticks }, log) => log.push({ ticks })],
+  ])('passes with shorter stretches if it %s', async (_, onTick) => {
+    const { note, most } = await catchUp(onTick)
+    expect(note).toMatch(/^long runs of more than \d+ (s|min), because a handler's work grows/)
+    expect(most).toBeLessThan(400_000)
+  })
+
+  it('gets a whole day if that is cheap', async () => {
+    const { note, most } = await catchUp(({ env }) => env.log('tick'), MINUTE)
+    expect([note, most >= 26 * 60]).toEqual([undefined, true])
+  })
+
+  it('gets a whole day if its work is large, but does not grow', async () => {
+    const compact = ({ env, ticks }) => Array.from({ length: ticks === 1 ? 100_000 : 0 }, () => env.now())
+    const { note, most } = await catchUp(compact, 10_000)
+    expect([note, most >= 26 * 360]).toEqual([undefined, true])
+  })
+})
+
 it('gives a backoff as much time as the outage has lasted', async () => {
   const front = (env) => ({
     isConnected: false,

@@ -106,7 +106,8 @@ class LongSearch {
     else for (const one of this.unconfirmed) this.record(one, 'warped')
     const { mostAge = Infinity, mostOutage = Infinity } = this.subject.parts
     const longRuns = { runs: this.runs, longest: this.longest, mostAge, mostOutage, hasSketches: maySketch }
-    this.result = { ...this.result, longRuns }
+    const { note } = this.runner.stages
+    this.result = addProbeFindings({ ...this.result, longRuns }, { notExamined: note ? [note] : [] })
   }
 
   private get isOver(): boolean {
@@ -197,25 +198,36 @@ class LongSearch {
     }
   }
 
-  /** Runs a sketch within the scenario's limits, and judges it. */
+  /** Runs a sketch within the scenario's limits, after the stages that lead to its length. */
   private async search(given: Sketch, pauses: 'warp' | undefined, events?: number): Promise<void> {
     const { duration, mostAge = Infinity, mostOutage = Infinity, limits } = this.subject.parts
     const ofOutage = given.outage ? mostOutage - (given.outage.until! - given.outage.at) : Infinity
     const age = Math.min(mostAge, (limits?.virtualMs ?? Infinity) / 3)
     const length = Math.floor(Math.min(given.length, ofOutage, age - (given.plan.duration ?? duration)))
-    if (length < 1) return
+    while (length >= 1 && !this.isOver) {
+      const stage = this.runner.stages.getStage({ ...given, length })
+      const before = this.runner.work
+      const ended = await this.runStage({ ...given, length: stage.length }, pauses, events)
+      if (stage.isLast || ended.hasReachedLimit) return
+      // An earlier stage leaves the search its budget.
+      this.runner.work = before
+    }
+  }
+
+  private async runStage(sketch: Sketch, pauses: 'warp' | undefined, events?: number): Promise<RunResult> {
+    const { duration } = this.subject.parts
     // Let signals be handled between runs.
     await waitForMacrotask()
-    const sketch = { ...given, length }
-    const ended = await this.runner.run(sketch, pauses, events)
+    const ended = await this.runner.search(sketch, pauses, events)
     this.runs++
-    this.longest = Math.max(this.longest, length)
+    this.longest = Math.max(this.longest, sketch.length)
     const ofStretch = Math.max(ended.events - this.result.events / this.result.runs, ended.events / 10)
     if (pauses === undefined && ended.virtualMs > 3 * duration) this.rate = ofStretch / ended.virtualMs
     if (ended.verdict === 'fail') await this.judge(sketch, ended, pauses)
     else if (!preventsCampaignPass(ended)) this.addReached(ended)
     // The limit of a run at real pace is only its share of the budget.
     else if (pauses !== undefined || !ended.hasReachedLimit) this.noteUndecided(ended)
+    return ended
   }
 
   private async judge(sketch: Sketch, failed: RunResult, pauses: 'warp' | undefined): Promise<void> {

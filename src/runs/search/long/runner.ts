@@ -6,7 +6,10 @@ import { instantiateScenario, type ScenarioInstance, withOverrides } from '../..
 import { simulate } from '../../run/simulate.js'
 import type { Stretching } from '../../run/stretches.js'
 import { estimateCampaignWork } from '../../run/work.js'
+import { serverIds } from '../../scenario/index.js'
+import { BurstMeter } from './burst-meter.js'
 import { type Sketch, toLongPlan } from './sketch.js'
+import { Stages } from './stages.js'
 
 type Pauses = Stretching['pauses']
 
@@ -20,6 +23,7 @@ const PRECISION = 1.1
 export class LongRunner {
   /** The estimated work of all runs so far. */
   work = 0
+  readonly stages = new Stages()
   /** For each check that has failed only under the warp, a length of the stretch that was enough for that. */
   readonly unconfirmed = new Map<string, number>()
   private readonly isCostly: boolean
@@ -36,13 +40,33 @@ export class LongRunner {
     this.isCostly = getHosting(subject.parts).isCostly
   }
 
-  async run(sketch: Sketch, pauses: Pauses, events = this.mostEvents): Promise<RunResult> {
+  /** Runs a sketch, and lets its cost decide on the next stage. */
+  async search(sketch: Sketch, pauses: Pauses, events?: number): Promise<RunResult> {
+    const inspects = this.stages.isDeciding(sketch)
+    const measure = async (length: number): Promise<{ result: RunResult; burst: number }> => {
+      const meter = new BurstMeter(sketch.cut, inspects)
+      const result = await this.run({ ...sketch, length }, pauses, events, meter)
+      return { result, burst: meter.conclude() }
+    }
+    const { result, burst } = await measure(sketch.length)
+    // The budget already allows for the usual cost of events.
+    this.work += serverIds(this.subject.parts).length * Math.max(0, burst - result.events / 10)
+    await this.stages.add(sketch, burst, async (length) => (await measure(length)).burst)
+    return result
+  }
+
+  private async run(
+    sketch: Sketch,
+    pauses: Pauses,
+    events = this.mostEvents,
+    meter?: BurstMeter,
+  ): Promise<RunResult> {
     const { scenario, parts } = this.subject
     // The caller reports what counts.
     const fresh = instantiateScenario(withExemption(scenario, 'altered-system'), this.subject)
     const limits = { ...parts.limits, events: Math.min(Math.ceil(events), parts.limits?.events ?? Infinity) }
     const plan = toLongPlan(sketch, parts.duration, pauses)
-    const options = { quiet: true, outsideModel: true }
+    const options = { quiet: true, outsideModel: true, meter }
     const result = await simulate(withOverrides(fresh, { limits }), plan, sketch.seed, options)
     this.work += estimateCampaignWork({ ...result, runs: 1 }, this.isCostly)
     return result
