@@ -17,6 +17,8 @@ const SEEDS_INTERVAL_MS = 15_000
 /** Some CI services end a job that prints nothing for ten minutes. */
 const MAX_INTERVAL_MS = 300_000
 
+/** The number of seeds before the first estimate. The first ones can take six times as long as later ones. */
+const MIN_SAMPLE_SEEDS = 12
 /** The time for which seeds run before their pace can cause a warning. */
 const MIN_SAMPLE_MS = 5000
 /** Seeds become faster as the engine optimizes them, so a warning needs an estimate this many times the time that is left. */
@@ -29,10 +31,11 @@ class SeedPace {
   private start: { readonly runs: number; readonly at: number } | undefined
   private nextStart: SeedPace['start']
 
-  /** Returns the milliseconds per seed in at least the latest half of the seeds; undefined after the first. */
+  /** Returns the milliseconds per seed in at least the latest half of the seeds; undefined after only a few. */
   measure(runs: number): number | undefined {
     const at = performance.now()
     if (runs >= 2 * (this.nextStart?.runs ?? 0)) [this.start, this.nextStart] = [this.nextStart, { runs, at }]
+    if (runs < MIN_SAMPLE_SEEDS) return undefined
     return this.start && (at - this.start.at) / (runs - this.start.runs)
   }
 }
@@ -65,14 +68,12 @@ export class TestProgress {
         return this.update(() => `${formatCount(runs, 'seed')} so far`, SEEDS_INTERVAL_MS)
       firstAt ??= performance.now()
       const perSeed = pace.measure(runs)
-      if (perSeed === undefined || runs >= total) return
+      if (runs >= total) return
+      const done = (): string => `${formatThousands(runs)} of ${formatCount(total, 'seed')}`
+      if (perSeed === undefined) return this.update(done, SEEDS_INTERVAL_MS)
       const left = perSeed * (total - runs)
       const next = searchesAfterwards ? ', then the search near the fix' : ''
-      this.update(
-        () =>
-          `${formatThousands(runs)} of ${formatCount(total, 'seed')}, ${formatEstimate(left)} left${next}`,
-        SEEDS_INTERVAL_MS,
-      )
+      this.update(() => `${done()}, ${formatEstimate(left)} left${next}`, SEEDS_INTERVAL_MS)
       if (performance.now() - firstAt >= MIN_SAMPLE_MS) this.warnOfTimeout(left)
     }
   }

@@ -38,7 +38,16 @@ it('a slow test prints its total, its remaining time, and that its seeds have pa
 
 it('a test that will exceed its timeout warns once, after a few seeds', () => {
   expect(printLines(() => 2000, 60_000).filter((line) => line.includes('[timeout-expected]'))).toEqual([
-    'at this pace, the test needs about 3 min more, but times out in about 52 s. For more time, set the option `timeout` of simTest, in ms [timeout-expected]',
+    'at this pace, the test needs about 3 min more, but times out in about 36 s. For more time, set the option `timeout` of simTest, in ms [timeout-expected]',
+  ])
+})
+
+it('the first seeds get no estimate', () => {
+  const lines = printLines((seed) => (seed <= 3 ? 10_000 : 1500))
+  expect(lines.filter((line) => /of 100 seeds|timeout-expected/.test(line))).toEqual([
+    '3 of 100 seeds',
+    '23 of 100 seeds, about 116 s left, then the search near the fix',
+    '63 of 100 seeds, about 56 s left, then the search near the fix',
   ])
 })
 
