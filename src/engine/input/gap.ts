@@ -46,6 +46,7 @@ const GAP_CODES = [
   'timer-never-fires',
   'unreached-server',
   'unreached-state',
+  'unrefuted-violation',
   'value-drawn-at-import',
   'version-never-deployed',
 ] as const

@@ -22,7 +22,7 @@ export function createNetwork(parts: ScenarioOptions, plan: Plan, streams: Rando
     delays,
     losses,
     schedule,
-    until: parts.duration,
+    until: parts.duration - (plan.stretch?.grace ?? 0),
   })
   network.await(parts.reliesOn?.messages ?? [])
   return network

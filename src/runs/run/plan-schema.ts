@@ -95,6 +95,7 @@ const planOverrideSchemas = {
   stretch: v.optional(
     v.strictObject({
       over: durationSchema,
+      grace: v.optional(timeSchema),
       pauses: v.optional(
         v.union([durationSchema, v.literal('warp')], 'a positive number of milliseconds, or "warp"'),
       ),

@@ -31,7 +31,7 @@ type DeferredExemption =
   | 'similar-plan'
   /** The workload runs without its story, and may need what that prepares. A violation gets a warning. */
   | 'without-story'
-  /** A long run has failed under the warp, but not without it. The run gets a warning and a failure file. */
+  /** A long run has failed, and a run that would confirm or refute that costs too much. The run is a gap, and gets a failure file. */
   | 'warped'
 
 export const isDeferred = (exemption: Exemption): exemption is DeferredExemption =>

@@ -282,17 +282,19 @@ function markUnconfirmed(outcome: RunOutcome): RunOutcome {
 }
 
 /**
- * Returns the scenario options with the plan's duration. It may exceed the scenario's, which may have been shortened since the plan was
+ * Returns the scenario options with the plan's duration and further recovery time. It may exceed the scenario's, which may have been shortened since the plan was
  * stored.
  *
  * @throws InputError if the duration of the plan is not positive
  */
 export function withPlanDuration(
   parts: ScenarioOptions,
-  { duration }: Plan,
+  { duration = parts.duration, stretch }: Plan,
   field = 'duration',
 ): ScenarioOptions {
-  if (duration === undefined) return parts
-  if (typeof duration === 'number' && duration > 0 && duration < Infinity) return { ...parts, duration }
+  const grace = stretch?.grace ?? 0
+  if (duration === parts.duration && grace === 0) return parts
+  if (typeof duration === 'number' && duration > 0 && duration < Infinity)
+    return { ...parts, duration: duration + grace }
   throw invalidValue(field, 'a positive number of milliseconds', duration)
 }

@@ -1,7 +1,10 @@
 /** The stretches of a long run: the times in which its plan has no entry, and how the simulation crosses them. */
+import { getFaultSpec } from '../../engine/faults/fault.js'
+import type { Fault } from '../../engine/faults/index.js'
 import type { World } from '../../engine/kernel/world.js'
 import { toMicros } from '../../engine/kernel/time.js'
 import type { Plan } from './plan.js'
+import { shiftFault } from './story/plan-times.js'
 
 export type Stretching = NonNullable<Plan['stretch']>
 
@@ -14,7 +17,25 @@ export interface Stretch {
 export const TIME_BETWEEN_PAUSES = 25
 
 const WARP_FACTOR = 4
+/** The greatest share of a stretch that one pause of the warp covers. */
+export const PAUSED_SHARE = 1 - 1 / WARP_FACTOR
 const MAX_WARP_WINDOW = 400
+
+export const isNoFailure = ({ fault }: Fault): boolean => fault === 'setting' || fault === 'operate'
+
+/** Returns a fault that ends at this time at the latest, if it has a duration. */
+export const endFaultAt = (fault: Fault, end: number): Fault =>
+  isNoFailure(fault) || getFaultSpec(fault.fault).isInstant || (fault.until ?? Infinity) <= end
+    ? fault
+    : { ...fault, until: end }
+
+/** Keeps the further recovery time of a plan free of faults. @param duration - the plan's duration with that time, ms */
+export function clearGrace(faults: readonly Fault[], { stretch }: Plan, duration: number): readonly Fault[] {
+  const grace = stretch?.grace
+  if (!grace) return faults
+  const end = duration - grace
+  return faults.map((fault) => (fault.at < end ? endFaultAt(fault, end) : shiftFault(fault, grace)))
+}
 
 export function findStretches({ stretch, faults, operations, duration = 0 }: Plan): Stretch[] {
   if (stretch === undefined) return []
@@ -57,7 +78,11 @@ export function beginStretches(world: World, plan: Plan, duration: number): void
   // Finding the lines of long timers needs stack traces.
   if (world.keepsStacks) world.timers.long.duration = plan.stretch?.over ?? duration
   if (plan.stretch?.pauses === undefined) return
-  for (const stretch of findStretches({ ...plan, duration })) {
+  for (const stretch of findStretches({
+    ...plan,
+    faults: clearGrace(plan.faults, plan, duration),
+    duration,
+  })) {
     const pauses = listPauses(stretch, plan.stretch)
     const scheduleNext = (): void => {
       const { value: pause } = pauses.next()

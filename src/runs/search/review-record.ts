@@ -1,5 +1,7 @@
 /** Applies the rule that every run counts. A campaign, or a search near a fix, calls it before it passes. */
+import { type Gap, mergeGaps } from '../../engine/input/gap.js'
 import { appendWarningCode } from '../../engine/input/index.js'
+import { getDetection } from '../run/late-findings.js'
 import { listRefusalGaps } from '../run/refusals.js'
 import type { RecordedRun, RunIdentity, RunRecord } from '../run/run-record.js'
 import { preventsCampaignPass, type RunResult, summarize } from '../run/run-result.js'
@@ -7,6 +9,7 @@ import type { RunOptions } from '../run/run.js'
 import { withFallbackLoad } from '../run/under-load.js'
 import type { Mutant, Scenario } from '../scenario/index.js'
 import { addGaps, type CampaignResult, withFailure } from './campaign-result.js'
+import { adviseOnStretch } from './shrink/describe-stretches.js'
 
 export type RunInput = Pick<RunResult, 'seed' | 'parameters' | 'plan'>
 
@@ -39,6 +42,8 @@ export interface Review {
   /** The first run that counts. It has no trace if it does not repeat. */
   readonly failed?: RunResult | undefined
   readonly warnings: readonly string[]
+  /** The violations of long runs that could be neither confirmed nor refuted. */
+  readonly gaps?: readonly Gap[]
 }
 
 /** The maximum number of exempt runs that get a warning and a file. */
@@ -51,6 +56,7 @@ export async function reviewRecord(
   context: ReviewContext,
 ): Promise<Review> {
   const warnings: string[] = []
+  const gaps: Gap[] = []
   for (const run of record.take()) {
     const { exemption, parameters } = run
     // Its plan does not fit the scenario with the story, so it gets no rerun.
@@ -61,21 +67,36 @@ export async function reviewRecord(
     const plan = exemption ? withFallbackLoad(run.plan, scenario.options(parameters)) : run.plan
     const failed = await confirmRun({ ...run, plan }, context)
     if (failed === undefined) continue
+    if (exemption === 'warped') {
+      gaps.push(createUnrefutedGap(run, failed, context))
+      continue
+    }
     if (exemption === undefined || (exemption === 'altered-checks' && failed.trace))
       return { failed, warnings }
     // Runs with altered checks have lower limits, so they are often undecided.
     const isRemarkable = exemption === 'similar-plan' || run.violations.length > 0
     if (isRemarkable && warnings.length < MAX_WARNINGS) warnings.push(createWarning(run, failed, context))
   }
-  return { warnings }
+  return { warnings, ...(gaps.length > 0 && { gaps }) }
+}
+
+function createUnrefutedGap(run: RecordedRun, rerun: RunResult, { save }: ReviewContext): Gap {
+  const shown = rerun.violations.length > 0 ? rerun : run
+  const [violation] = shown.violations
+  const file = rerun.trace && save?.(rerun)
+  const message = [
+    `a long run ${describeResult(shown)}`,
+    'It took a shortcut that can fail correct code, and a run that would confirm or refute this costs too much. Shorten the timeouts in the test',
+    ...adviseOnStretch(shown.plan, getDetection(violation).at),
+    ...(file ? [`its failure file is ${file}`] : []),
+  ].join('\n')
+  return { code: 'unrefuted-violation', subject: violation.check, message }
 }
 
 function createWarning(run: RecordedRun, rerun: RunResult, { save }: ReviewContext): string {
   const file = rerun.trace && save?.(rerun)
   const reason = rerun.trace
-    ? run.exemption === 'warped'
-      ? 'all nodes mostly paused in that long run, and no run without this shortcut has confirmed it'
-      : 'the scenario may never draw its plan'
+    ? 'the scenario may never draw its plan'
     : 'its plan passes with the unchanged scenario'
   return formatWarning(rerun.trace ? rerun : run, file ? `${reason}. Its failure file is ${file}` : reason)
 }
@@ -100,10 +121,10 @@ export async function confirmRun(run: RecordedRun, context: ReviewContext): Prom
   return { ...fields, verdict: 'undecided', violations: [], undecided: [reason], trace: null }
 }
 
-/** Adds the warnings of a review to the result of a campaign, and its failure as one more run. */
-export function addReview(result: CampaignResult, { failed, warnings }: Review): CampaignResult {
-  const warned =
-    warnings.length === 0 ? result : { ...result, doubts: [...(result.doubts ?? []), ...warnings] }
+/** Adds the warnings and gaps of a review to the result of a campaign, and its failure as one more run. */
+export function addReview(result: CampaignResult, { failed, warnings, gaps = [] }: Review): CampaignResult {
+  const doubts = warnings.length > 0 && { doubts: [...(result.doubts ?? []), ...warnings] }
+  const warned = addGaps({ ...result, ...doubts }, mergeGaps([gaps], result.untested))
   if (failed === undefined) return warned
   return withFailure({ ...warned, runs: result.runs + 1, passed: result.passed + 1 }, summarize(failed))
 }

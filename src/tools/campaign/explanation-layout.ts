@@ -1,3 +1,5 @@
+import type { Failure } from 'seedbed/search'
+import { formatHeadline } from './headline.js'
 import { openSync } from 'node:fs'
 import { WriteStream } from 'node:tty'
 
@@ -92,3 +94,12 @@ export const formatDifferentBugNote = (check: string): string[] => [
 
 /** Returns a limit of runs for continuing to shrink: a round number, and at least twice the runs that were not enough. */
 export const suggestShrinkRuns = (runs: number): number => 10_000 * Math.max(1, Math.ceil(runs / 5_000))
+
+/** Describes the second bug that shrinking has met. */
+export const formatOtherFailure = (
+  { violation }: Pick<Failure, 'violation'>,
+  file: string | undefined,
+): string[] => [
+  `shrinking has met another failure of ${violation.check}: ${formatHeadline(violation)}`,
+  ...(file === undefined ? [] : [`its failure file is ${file}`]),
+]

@@ -69,7 +69,7 @@ export class RunReviewer {
     // A run that can only cause a warning is no reason to accept a failure.
     if (this.job.accept !== undefined)
       for (const one of this.record.take())
-        if (!one.exemption || one.exemption === 'altered-checks') this.record.add(one)
+        if (one.exemption !== 'similar-plan' && one.exemption !== 'without-story') this.record.add(one)
     return reviewRecord(this.record, this.scenario, this.context)
   }
 

@@ -15,6 +15,8 @@ export interface SavedFailure extends FailureRecord {
 /** A shrunk failure, and its file if it could be written. */
 export interface SavedShrunkFailure extends LimitedShrinkResult {
   readonly file?: string
+  /** The file of `other`. */
+  readonly otherFile?: string | undefined
 }
 
 /** Wraps an unshrunk failure as the result of shrinking that was interrupted immediately. */

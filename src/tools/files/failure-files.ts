@@ -34,6 +34,9 @@ export function shrunkPath(path: string): string {
   return `${path.replace(/\.json$/, '')}.min.json`
 }
 
+/** Returns the path for the second failure that shrinking has met, in the same folder. */
+export const otherPath = (path: string): string => `${path.replace(/\.json$/, '')}-other.json`
+
 /**
  * Returns the path for a failure, such as `orders-seed-3.json`. If that file belongs to another test or another scenario of the same name, or has other
  * parameters, the path is `orders-2-seed-3.json`, and so on.

@@ -6,6 +6,7 @@ import type { RunResult } from 'seedbed'
 import { runReport } from 'seedbed/report'
 import { type Failure, replay } from 'seedbed/search'
 import { type Reason, getRunReasons } from '../../runs/search/verdict.js'
+import { formatOtherFailure } from '../campaign/explanation-layout.js'
 import { evaluateRun } from '../campaign/evaluate-run.js'
 import { type CampaignOutcome, describeErrorBesideFailure } from '../campaign/outcome.js'
 import type { SavedFailure } from '../campaign/saved-failure.js'
@@ -156,6 +157,7 @@ async function saveAndDescribeFailure(
       ...(isLeftOut && { known: undefined }),
       ...(isStored && createCommitNote(files, notes, isNew)),
       ...(!(isLeftOut && isScriptOnlyFailure(failure)) && createAdoptNote(file, isLeftOut)),
+      also: shrunk?.other && formatOtherFailure(shrunk.other, files.write(shrunk.other, home, 'other')),
       unshrunk: kept.unshrunk,
       trouble: files.troubles,
     },

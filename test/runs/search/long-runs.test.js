@@ -111,7 +111,7 @@ it('prints the greatest age for keys that expire', async () => {
   expect(await reportOf(cache(limit))).toBe('')
 })
 
-it('only warns of a failure that needs the warp', async () => {
+it('passes without a warning if a run without the warp refutes a failure', async () => {
   const watchdog = (env) => ({
     last: 0,
     stall: 0,
@@ -125,7 +125,89 @@ it('only warns of a failure that needs the warp', async () => {
   const checks = [ensure('never-stalls', (servers) => servers.watchdog.stall < 30_000)]
   const { verdict, warnings } = await judge(plain({ servers: services({ watchdog }), checks }))
   expect(verdict).toBe('pass')
-  expect(warnings).toEqual([expect.stringMatching(/violated never-stalls.*no run without this shortcut/)])
+  expect(warnings).toEqual([])
+})
+
+it('finds a failure of an outage, although the same check has failed because of the warp', async () => {
+  const process = (env) => ({
+    leads: env.id === 'n1',
+    heard: 0,
+    start: () => env.setTimer('tick', 400),
+    receive() {
+      this.heard = env.uptime()
+    },
+    timeout() {
+      if (env.id === 'n1') env.send('n2', 'alive')
+      else this.leads ||= env.uptime() - this.heard > 10 * MINUTE
+      this.start()
+    },
+  })
+  const checks = [ensure('one-leader', ({ n2 }) => !n2.leads)]
+  const { findings } = await judge(plain({ servers: { count: 2, process }, checks }))
+  expect(findings[0].failure.plan).toMatchObject({ faults: [{}], stretch: { over: 1000 } })
+})
+
+describe('a failure under the warp whose confirmation would cost too much', () => {
+  const failover = (parts) =>
+    plain({
+      servers: services({
+        standby: (env) => ({
+          leads: false,
+          start: () => env.setTimer('tick', 10),
+          timeout() {
+            this.leads = env.uptime() > 12 * HOUR
+            this.start()
+          },
+        }),
+      }),
+      faults: nemesis({ only: ['crash'] }),
+      checks: [ensure('stands-by', ({ standby }) => !standby.leads || 'it leads')],
+      ...parts,
+    })
+
+  it('is undecided, and prints two lines that each make the test pass', async () => {
+    const { verdict, reasons } = await judge(failover())
+    expect([verdict, reasons.map(({ gap }) => gap.code)]).toEqual(['undecided', ['unrefuted-violation']])
+    expect(reasons[0].message).toContain('violated stands-by: it leads')
+    for (const parts of [limitOf(reasons[0].message), { untested: ['unrefuted-violation:stands-by'] }])
+      expect((await judge(failover(parts))).verdict).toBe('pass')
+  })
+
+  it('is a gap of campaign too', async () =>
+    expect((await campaign(failover(), { seeds: 100 })).gaps).toMatchObject([
+      { code: 'unrefuted-violation' },
+    ]))
+})
+
+it('a shrunk plan keeps its further recovery time, so that a slow repair passes it', async () => {
+  const breaker = (isStuck) => {
+    const front = (env) => ({
+      failures: 0,
+      async start() {
+        while (!isStuck || this.failures < 6) {
+          this.failures = await env.call('back', {}, { timeout: 500 }).then(
+            () => 0,
+            () => this.failures + 1,
+          )
+          await env.sleep(this.failures < 5 ? 500 : 20_000)
+        }
+      },
+      serve() {
+        if (this.failures >= 5) throw new Error('the circuit is open')
+        return 'ok'
+      },
+    })
+    return plain({
+      servers: services({ front, back: () => ({ serve: () => true }) }),
+      clients: callers('front', { count: 1, requests: 2, request: () => ({ f: 'get' }) }),
+      checks: [recovers({ within: 5000 })],
+    })
+  }
+  const { findings } = await judge(breaker(true), { shrink: undefined })
+  const { seed, plan } = parseFailure(JSON.stringify(findings[0].failure))
+  expect(describePlan(plan)).toContainEqual(expect.stringMatching(/of further recovery time pass$/))
+  expect((await run(breaker(true), { seed, plan })).verdict).toBe('fail')
+  expect((await run(breaker(false), { seed, plan })).verdict).toBe('pass')
 })
 
 describe('a server that catches up on its ticks', () => {

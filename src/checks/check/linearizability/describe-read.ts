@@ -101,3 +101,13 @@ function formatAccess({ input, output }: Access, view: RegisterView): string {
   if (input.f === 'append') return `append of ${formatHistoryValue(input.value)}`
   return `${view.kind(input)} of ${formatHistoryValue(view.value(input, output))}`
 }
+
+const ANOMALIES = {
+  'unwritten-value': /, a value that no operation had written/,
+  'failed-write': / was reported as failed/,
+  'replaced-value': / after .* had completed/,
+}
+
+/** Returns the kind of impossible read that a description states, if any. */
+export const findReadAnomaly = (description: string): string | undefined =>
+  Object.entries(ANOMALIES).find(([, pattern]) => pattern.test(description))?.[0]

@@ -74,7 +74,7 @@ class LongSearch {
   private readonly runner: LongRunner
   private budget: number
   private failed: RunResult | undefined
-  private readonly unconfirmed: RunResult[] = []
+  private readonly unrefuted: RunResult[] = []
   private hasJudged = false
   private runs = 0
   private longest = 0
@@ -102,8 +102,9 @@ class LongSearch {
     await this.fireTimers()
     if (this.sketcher.hasOutages) await this.searchAtThresholds()
     if (maySketch) await this.searchAtRealPace()
+    await this.judgeSeen(0)
     if (this.failed) this.record(this.failed)
-    else for (const one of this.unconfirmed) this.record(one, 'warped')
+    else for (const one of this.unrefuted) this.record(one, 'warped')
     const { mostAge = Infinity, mostOutage = Infinity } = this.subject.parts
     const longRuns = { runs: this.runs, longest: this.longest, mostAge, mostOutage, hasSketches: maySketch }
     const { note } = this.runner.stages
@@ -162,7 +163,7 @@ class LongSearch {
         quiet: true,
       })
       // A failure that the warp causes would end the run before the timer.
-      const unhindered = withIgnoredChecks(plan, [...this.runner.unconfirmed.keys()])
+      const unhindered = withIgnoredChecks(plan, [...this.runner.thresholds.keys()])
       await this.search(appendStretch(seed, unhindered, parts.duration, LONGEST_STRETCH), 'warp')
     }
   }
@@ -171,7 +172,7 @@ class LongSearch {
   private async searchAtThresholds(): Promise<void> {
     const { sketcher, runner, result } = this
     const end = runner.work + AT_THRESHOLDS.work
-    for (const ms of [...runner.unconfirmed.values()]) {
+    for (const ms of [...runner.thresholds.values()].flat()) {
       const length = Math.round(1.1 * ms)
       const draw = (i: number): Sketch => sketcher.drawOutage(result.from + 2 * WARPED.runs + i, length)
       const isAffordable =
@@ -223,22 +224,30 @@ class LongSearch {
     this.longest = Math.max(this.longest, sketch.length)
     const ofStretch = Math.max(ended.events - this.result.events / this.result.runs, ended.events / 10)
     if (pauses === undefined && ended.virtualMs > 3 * duration) this.rate = ofStretch / ended.virtualMs
-    if (ended.verdict === 'fail') await this.judge(sketch, ended, pauses)
-    else if (!preventsCampaignPass(ended)) this.addReached(ended)
+    await this.judgeSeen(sketch.length)
+    if (ended.verdict === 'fail') return ended
+    if (!preventsCampaignPass(ended)) this.addReached(ended)
     // The limit of a run at real pace is only its share of the budget.
     else if (pauses !== undefined || !ended.hasReachedLimit) this.noteUndecided(ended)
     return ended
   }
 
-  private async judge(sketch: Sketch, failed: RunResult, pauses: 'warp' | undefined): Promise<void> {
-    const before = this.runner.work
-    const confirmed = await this.runner.confirm(sketch, failed, pauses)
+  /** Judges the failures of all runs so far, and those that this meets. @param length - the stretch of the latest search, ms */
+  private async judgeSeen(length: number): Promise<void> {
+    const { runner } = this
+    if (runner.seen.size === 0) return
+    const before = runner.work
+    for (const seen of runner.seen.values()) {
+      if (this.failed) break
+      const judgement = await runner.judge(seen, Math.max(length, seen.sketch.length))
+      if (judgement.kind === 'slow') this.addReached(seen.failed)
+      if (judgement.kind === 'unrefuted') this.unrefuted.push(judgement.failed)
+      if (judgement.kind === 'counts') this.failed = judgement.failed
+    }
+    runner.seen.clear()
     // The first failure that does not count leaves the search its budget.
-    if (!this.hasJudged) this.budget += (this.runner.work - before) / WARPED.share
+    if (!this.hasJudged) runner.work = before
     this.hasJudged = true
-    if (confirmed === 'slow') return this.addReached(failed)
-    if (confirmed === 'unconfirmed') this.unconfirmed.push(failed)
-    else this.failed = confirmed
   }
 
   private record(

@@ -1,9 +1,8 @@
 /** Draws the plans of long runs. A sketch is an ordinary plan, and the stretch that is inserted into it. */
-import { getFaultSpec } from '../../../engine/faults/fault.js'
 import { type Fault, nemesis } from '../../../engine/faults/index.js'
 import { type RandomStream, RandomStreams } from '../../../engine/kernel/index.js'
 import { drawFaults, drawPlan, type Plan } from '../../run/plan.js'
-import type { Stretching } from '../../run/stretches.js'
+import { endFaultAt, isNoFailure, type Stretching } from '../../run/stretches.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../../scenario/index.js'
 import { getMaxServersDown } from '../../scenario/node-ids.js'
 
@@ -18,12 +17,12 @@ export interface Sketch {
   readonly outage?: Fault | undefined
   /** The requests up to this many ms after `cut` are sent in the middle of the stretch. Default: 0. */
   readonly middle?: number
-  /** Whether the time limits of liveness checks begin a further `length` later, because a backoff may be as long as the outage. */
-  readonly hasGrace?: boolean
+  /** The further time before the limits of liveness checks begin, ms. A backoff may be as long as the outage. */
+  readonly grace?: number | undefined
 }
 
 export function toLongPlan(sketch: Sketch, over: number, pauses?: Stretching['pauses']): Plan {
-  const { plan, cut, length, outage, middle = 0, hasGrace } = sketch
+  const { plan, cut, length, outage, middle = 0, grace } = sketch
   const move = (time: number): number => (time > cut ? time + length : time)
   const faults = [...plan.faults, ...(outage ? [outage] : [])].map((fault) => ({
     ...fault,
@@ -37,23 +36,17 @@ export function toLongPlan(sketch: Sketch, over: number, pauses?: Stretching['pa
       ...one,
       at: one.at > cut && one.at <= cut + middle ? one.at + Math.round(length / 2) : move(one.at),
     })),
-    duration: (plan.duration ?? over) + (hasGrace ? 2 : 1) * length,
-    stretch: { over, ...(pauses !== undefined && { pauses }) },
+    duration: (plan.duration ?? over) + length,
+    stretch: { over, ...(pauses !== undefined && { pauses }), ...(grace && { grace }) },
   }
 }
 
 /** Returns a sketch in which a stretch follows a whole run. Its faults end before the stretch. */
 export function appendStretch(seed: number, plan: Plan, duration: number, length: number): Sketch {
   const cut = plan.duration ?? duration
-  const faults = plan.faults.map((fault) =>
-    isNoFailure(fault) || getFaultSpec(fault.fault).isInstant || (fault.until ?? Infinity) <= cut
-      ? fault
-      : { ...fault, until: cut },
-  )
-  return { seed, plan: { ...plan, faults: faults.filter(({ at }) => at < cut) }, cut, length }
+  const faults = plan.faults.filter(({ at }) => at < cut).map((fault) => endFaultAt(fault, cut))
+  return { seed, plan: { ...plan, faults }, cut, length }
 }
-
-const isNoFailure = ({ fault }: Fault): boolean => fault === 'setting' || fault === 'operate'
 
 /** The number of plans from which the faults of long runs are taken. */
 const SAMPLED_PLANS = 40

@@ -9,19 +9,23 @@ const LIMIT_SHARE = 0.75
 
 /** @param end - the time at which the run has ended, ms */
 export function describeStretches(plan: Plan, end: number): { text: string; at: number }[] {
-  const { pauses } = plan.stretch ?? {}
+  const { pauses, grace } = plan.stretch ?? {}
   const how =
     pauses === undefined
       ? ''
       : pauses === 'warp'
         ? ', in which all nodes mostly pause'
         : `, in which all nodes pause for ${pauses} ms after every ${TIME_BETWEEN_PAUSES} ms`
-  return findStretches(plan)
+  const stretches = findStretches(plan)
     .filter(({ from }) => from < end)
     .map(({ from, until }) => ({
       text: `${formatDuration(Math.min(until, end) - from)} pass${how}`,
       at: from,
     }))
+  const { duration: at = end } = plan
+  return grace
+    ? [...stretches, { text: `${formatDuration(grace)} of further recovery time pass${how}`, at }]
+    : stretches
 }
 
 /** Returns the advice for a failure that needs a stretch; nothing for another one. @param end - the time of the violation, ms */

@@ -6,7 +6,7 @@ import { pickStrategies } from '../../run/run-result.js'
 import type { Scenario } from '../../scenario/index.js'
 import { type Failure, failureOf } from '../failure.js'
 import { planSize } from './plan-size.js'
-import { createViolationMatcher } from './same-violation.js'
+import { createFailureMatcher } from './same-violation.js'
 import type { Failing, TracedShrinkOptions, TracedShrunk } from './types.js'
 
 /** The number of plans from the warp that are tried at the failure's pace. */
@@ -44,7 +44,7 @@ export async function shrinkUnderWarp(
     },
   )
   if (warped === null) return null
-  const isSame = createViolationMatcher(violation, plan.operations)
+  const isSame = createFailureMatcher(violation, plan.operations)
   const trace = options.detail === 'trace' || options.detail
   const all = [first, ...steps.slice(1), warped.result]
   // Try the smallest plan, then ever larger ones, and at last the given one.
@@ -62,11 +62,13 @@ export async function shrinkUnderWarp(
     const result = { ...traced, ...pickStrategies(failing as Partial<Failure>), violations: [own] }
     const ending = tries > 1 && { minimal: false, exhausted: true }
     const failure = failureOf(result, scenario.name)
-    return { shrunk: { ...warped.shrunk, ...ending, failure, after: planSize(result.plan) }, result }
+    // A failure under the warp proves nothing.
+    const { other: _, ...shrunk } = warped.shrunk
+    return { shrunk: { ...shrunk, ...ending, failure, after: planSize(result.plan) }, result }
   }
 }
 
 function withPace({ stretch: _, ...plan }: Plan, stretch: Plan['stretch']): Plan {
   const paced = { ...plan, ...(stretch && { stretch }) }
-  return findStretches(paced).length > 0 ? paced : plan
+  return stretch?.grace || findStretches(paced).length > 0 ? paced : plan
 }

@@ -1,4 +1,5 @@
 import type { Violation } from '../../../checks/check/index.js'
+import { findReadAnomaly } from '../../../checks/check/linearizability/describe-read.js'
 import type { Plan } from '../../run/index.js'
 import { getCheckErrorClass, getEagerMessage, getPeer, isThrownError } from '../../run/error-origin.js'
 import { removeAddedRequestsHint } from '../../run/recovery-load.js'
@@ -34,6 +35,20 @@ export function createViolationMatcher(
     const missing = fewer.filter((word) => !more.includes(word)).length
     return missing === 0 || (!isThrownError(known) && missing < fewer.length / 5)
   }
+}
+
+/** Returns the kind of impossible read of a history that is not linearizable. It computes the counterexample. */
+export const getReadAnomaly = (violation: Violation): string | undefined =>
+  violation.finding === 'no-order' ? findReadAnomaly(violation.message) : undefined
+
+/** Does the same as `createViolationMatcher`, and also tells impossible reads apart, such as a stale one and that of a failed write. */
+export function createFailureMatcher(
+  known: Violation,
+  operations: Plan['operations'],
+): (other: Violation) => boolean {
+  const matches = createViolationMatcher(known, operations)
+  const anomaly = getReadAnomaly(known)
+  return (other) => matches(other) && (anomaly === undefined || getReadAnomaly(other) === anomaly)
 }
 
 /** Returns a predicate for whether a violation matches a stored one. Check messages may differ, because another version may have changed them; errors must be the same. */

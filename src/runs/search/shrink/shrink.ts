@@ -116,7 +116,9 @@ export async function shrinkTraced(
     // A round that was stopped has not confirmed its result.
     if (ending.stopped) await own.confirm()
     attempts.screening = false
-    return record((ending.stopped ? own.smallest : own).current, ending)
+    const traced = await record((ending.stopped ? own.smallest : own).current, ending)
+    const other = traced && !ending.stopped && (await recordOtherFailure(attempts, scenario.name))
+    return other ? { ...traced, shrunk: { ...traced.shrunk, other } } : traced
   }
   const confirmed = await shrinking()
   if (confirmed !== undefined) return confirmed
@@ -125,6 +127,15 @@ export async function shrinkTraced(
   attempts.endLeanRuns()
   attempts.renew(1)
   return (await shrinking())!
+}
+
+/** Returns the second bug that shrinking has met, if it also occurs in a full run with all checks. */
+async function recordOtherFailure(attempts: ShrinkAttempts, name: string): Promise<Failure | undefined> {
+  const { other } = attempts
+  if (other?.candidate === undefined) return undefined
+  const result = await attempts.traced(other.candidate, 'events')
+  const violation = result.violations.find(other.isOther)
+  return violation && failureOf({ ...result, violations: [violation] }, name)
 }
 
 const serialiseEvents = ({ faults, operations }: Plan): string =>

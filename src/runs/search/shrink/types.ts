@@ -58,6 +58,8 @@ export interface Shrunk {
   readonly keptOnPurpose?: number
   /** Set if the check gives no reason, such as a condition that returns only `false`. The small plan may then show another bug than the original one. */
   readonly mayBeAnotherBug?: true
+  /** Another way in which a smaller plan has violated the same check, so probably a second bug. It is not minimal. */
+  readonly other?: Failure
   /** Whether the budget of runs was used up before everything had been tried. If not, shrinking the small failure again rarely changes it. */
   readonly exhausted: boolean
   /** Whether `shrinkFor` or `signal` ended the work before everything had been tried. Shrinking the small failure again continues the work. */

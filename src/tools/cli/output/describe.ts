@@ -4,6 +4,7 @@ import { describePlan } from 'seedbed/search'
 import type { SavedFailure, SavedShrunkFailure } from '../../campaign/saved-failure.js'
 import {
   formatDifferentBugNote,
+  formatOtherFailure,
   suggestShrinkRuns,
   type ExplanationLines,
   REPLAY_ALL_STEPS,
@@ -86,6 +87,8 @@ interface PrintedFailure {
   readonly file?: string | undefined
   readonly story?: ExplanationLines | undefined
   readonly mayBeAnotherBug?: true | undefined
+  readonly other?: SavedShrunkFailure['other']
+  readonly otherFile?: string | undefined
 }
 
 const MISSING_EXPLANATION: ExplanationLines = {
@@ -106,6 +109,8 @@ export function formatFailure(failure: PrintedFailure, shrunk?: SavedShrunkFailu
     ...describeFailingPlan(plan, violation, (shrunk ?? failure).story),
   ]
   const doubt = (shrunk ?? failure).mayBeAnotherBug ? formatDifferentBugNote(violation.check) : []
+  const { other, otherFile } = shrunk ?? failure
+  const also = other ? formatOtherFailure(other, otherFile) : []
   return [
     ...formatViolation(violation, (shrunk ?? failure).story?.isOverdue),
     `${formatLabel('seed')}${seed}`,
@@ -115,6 +120,7 @@ export function formatFailure(failure: PrintedFailure, shrunk?: SavedShrunkFailu
     ...doubt.map((line, i) => `${formatLabel(i === 0 ? 'note' : '')}${line}`),
     ...formatLabelledExplanation((shrunk ?? failure).story ?? MISSING_EXPLANATION, file && REPLAY_ALL_STEPS),
     ...(file === undefined ? [] : formatFailureFiles(file, shrunk?.file)),
+    ...also.map((line, i) => `${formatLabel(i === 0 ? 'also' : '')}${line}`),
     ...(file === undefined || shrunk === undefined ? [] : formatResumeHint(shrunk.file ?? file, shrunk)),
   ]
 }

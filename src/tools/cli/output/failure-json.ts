@@ -19,5 +19,9 @@ export function savedFailureToJson(kept: SavedFailure | undefined): object {
 export function shrunkFailureToJson(shrunk: SavedShrunkFailure): object {
   const { file, before, after, minimal, keptOnPurpose, mayBeAnotherBug, exhausted, runs, stop } = shrunk
   const ending = { minimal, keptOnPurpose, mayBeAnotherBug, exhausted, runs, stopped: stop?.by }
-  return { file: file ?? null, before, after, ...ending }
+  return { file: file ?? null, before, after, ...ending, other: otherFailureToJson(shrunk) }
 }
+
+/** Returns the fields that `--json` prints for the second failure that shrinking has met. */
+export const otherFailureToJson = ({ other, otherFile }: SavedShrunkFailure): object | undefined =>
+  other && { message: other.violation.message, file: otherFile ?? null }

@@ -3,7 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { type Failure, outlives } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
-import { createUnshrunkResult } from '../../campaign/saved-failure.js'
+import { createUnshrunkResult, type SavedShrunkFailure } from '../../campaign/saved-failure.js'
 import { createRerunTask, isSameFailure } from '../../campaign/runs.js'
 import {
   type LimitedShrinkResult,
@@ -12,12 +12,13 @@ import {
 } from '../../campaign/shrink-within.js'
 import type { ExplanationLines } from '../../campaign/explanation-layout.js'
 import { refused } from '../../files/bad-input.js'
-import { shrunkPath } from '../../files/failure-files.js'
+import { otherPath, shrunkPath } from '../../files/failure-files.js'
 import { revealStored, type StoredFailure, usesRecording } from '../../files/stored-failures.js'
 import { assertWritableFile, isDevice, statOf } from '../../files/write-whole.js'
 import type { LoadedFailureCode } from '../files/loaded.js'
 import { Exit } from '../exit-code.js'
 import { saveFailureAs } from '../files/keep-failures.js'
+import { otherFailureToJson } from '../output/failure-json.js'
 import { formatFailure, formatResumeHint } from '../output/describe.js'
 import { colour, toJsonLine, toPrintable } from '../output/print.js'
 import { printResult, saveInterimResult } from '../supervised/known.js'
@@ -39,7 +40,7 @@ export async function shrinkStoredFailure(
     throw new InputError('--out', `${out} is the file that is to be shrunk`)
   assertWritableFile(out, '--out')
   const begun = performance.now()
-  const textOf = (shrunk: LimitedShrinkResult | null, kept?: string): string =>
+  const textOf = (shrunk: SavedShrunkFailure | null, kept?: string): string =>
     json
       ? toJsonLine(shrinkResultToJson(file, failure, shrunk, kept, Math.round(performance.now() - begun)))
       : toPrintable(formatShrinkResult(failure, shrunk, kept))
@@ -78,7 +79,9 @@ export async function shrinkStoredFailure(
     progress.clear()
     if (shrunk !== null && !interrupt.aborted) await assertFailsAlone(shrunk.failure, loaded, file)
     const exit = shrunk === null ? Exit.failed : Exit.passed
-    printResult(textOf(shrunk, kept), exit)
+    const other = isDevice(out) ? undefined : shrunk?.other
+    const otherFile = other && saveFailureAs(otherPath(out), { ...other, test }, reference)
+    printResult(textOf(shrunk && { ...shrunk, otherFile }, kept), exit)
     return exit
   } catch (error) {
     // Restore the output file: a shrunk plan that fails only after other runs is invalid.
@@ -121,7 +124,7 @@ async function assertFailsAlone(
 function shrinkResultToJson(
   file: string,
   failure: Failure,
-  shrunk: LimitedShrinkResult | null,
+  shrunk: SavedShrunkFailure | null,
   out: string | undefined,
   wallMs: number,
 ): object {
@@ -137,6 +140,7 @@ function shrinkResultToJson(
     minimal,
     keptOnPurpose,
     mayBeAnotherBug,
+    other: otherFailureToJson(shrunk),
     exhausted,
     runs,
     ...(stop && { stopped: stop.by }),
@@ -146,7 +150,7 @@ function shrinkResultToJson(
 
 function formatShrinkResult(
   failure: Failure,
-  shrunk: LimitedShrinkResult | null,
+  shrunk: SavedShrunkFailure | null,
   file: string | undefined,
 ): string {
   const { mutant, seed, violation } = failure
@@ -163,6 +167,8 @@ function formatShrinkResult(
       ...shrunk.failure,
       story: usesRecording(failure) ? EMPTY_EXPLANATION : shrunk.story,
       mayBeAnotherBug: shrunk.mayBeAnotherBug,
+      other: shrunk.other,
+      otherFile: shrunk.otherFile,
       file,
     }),
   ]

@@ -2,8 +2,12 @@ import {
   always,
   at,
   callers,
+  type ClientEnv,
   ensure,
   type Env,
+  kv,
+  kvWorkload,
+  linearizable,
   nemesis,
   never,
   run,
@@ -93,6 +97,44 @@ describe('shrinking a failure of a check that two bugs can violate', () => {
     const small = await shrunk(till(ensure('fine', ({ till }) => till.problem || true)))
     expect(small.failure.violation.message).toBe('forgot its sales')
     expect(small).not.toHaveProperty('mayBeAnotherBug')
+  })
+
+  it('also returns the other bug that it meets', async () => {
+    const subject = till(ensure('fine', ({ till }) => till.problem || true))
+    const { violation, seed, plan } = (await shrunk(subject)).other!
+    expect(violation.message).toBe('cannot read an empty log')
+    expect((await run(subject, { seed, plan })).violations).toMatchObject([{ message: violation.message }])
+  })
+
+  it('does not turn the read of a failed write into a stale read', async () => {
+    /** It keeps only its second write, and reports that one as failed. */
+    const store = (env: ClientEnv) => ({
+      writes: [] as unknown[],
+      invoke({ f, value }: { f: string; value?: string }) {
+        if (f === 'get') env.ok(this.writes[1] ?? null)
+        else if (this.writes.push(value) === 2) env.fail('refused')
+        else env.ok()
+      },
+    })
+    const subject = scenario({
+      name: 'store',
+      servers: { count: 1, process: class {} },
+      clients: { count: 1, process: store, workload: kvWorkload() },
+      duration: 1000,
+      checks: [linearizable(kv())],
+      defaultChecks: false,
+    })
+    const inputs = [{ f: 'put', value: 'a' }, { f: 'put', value: 'b' }, { f: 'get' }]
+    const operations = inputs.map((one, i) => ({
+      id: i + 1,
+      client: 'c1',
+      at: 10 * i,
+      input: { ...one, key: 'k' },
+    }))
+    const found = await run(subject, { seed: 0, plan: { faults: [], operations } })
+    const { failure, other } = (await shrink({ ...found, violation: found.violations[0] }, subject))!
+    expect(failure.violation.message).toContain('was reported as failed')
+    expect(other?.violation.message).toMatch(/read null from k after .* had completed/)
   })
 })
 
