@@ -8,7 +8,9 @@ import { existsSync, readFileSync } from 'node:fs'
 import { writeWhole } from '../../src/tools/files/write-whole.js'
 
 /** A system with a bug, and the same system without it. */
-export interface Flaw extends Pick<Mutant, 'name' | 'family' | 'scenario' | 'caughtBy'> {
+export interface Flaw extends Pick<Mutant, 'name' | 'family' | 'scenario'> {
+  /** The check that the flaw violates. Default: the first one that its failure violates. */
+  readonly caughtBy?: string
   readonly flawed: Scenario
   readonly repaired: Scenario
   findFailure(mostRuns: number): Promise<RunResult | undefined>
@@ -92,7 +94,7 @@ export async function rowOf(flaw: Flaw, caught: RunResult): Promise<Row> {
     events,
     seconds,
     small,
-    fails: violations.some(({ check }) => check === flaw.caughtBy),
+    fails: violations.some(({ check }) => check === failure.violation.check),
     correct: verdict,
     same: null,
     fixpoint: null,
@@ -113,7 +115,7 @@ export async function verifiedRow(flaw: Flaw, row: Row, caught: RunResult): Prom
 }
 
 async function shrunkOf(flaw: Flaw, caught: RunResult): Promise<Shrunk> {
-  const violation = caught.violations.find(({ check }) => check === flaw.caughtBy)!
+  const violation = caught.violations.find(({ check }) => check === (flaw.caughtBy ?? check))!
   return (await shrink({ ...caught, violation }, flaw.flawed))!
 }
 

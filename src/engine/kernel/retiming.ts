@@ -7,6 +7,8 @@ import type { WorldServices } from './world-services.js'
 /** How long a node may stay busy with its current event after a slowdown fault has ended. If more time remains, the event is cut short. */
 const MAX_SLOW_EVENT_OVERRUN: Micros = 1_000_000
 
+const STEPS_PER_CLOCK_READING = 40
+
 type Parts = Pick<WorldServices, 'timers' | 'legacy'> & { readonly scheduler: Scheduler }
 
 /**
@@ -19,6 +21,7 @@ export function readTime(
   node: SimNode,
   commits: boolean,
 ): Micros {
+  world.turn.envSteps += STEPS_PER_CLOCK_READING
   if (node.elapsed === 0) return world.now
   const time = predictTime(node, world.now)
   if (commits && !world.turn.watched) node.clockReadAt = time

@@ -6,6 +6,8 @@ import { type Micros, toMillis } from './time.js'
 import type { Turn } from './turn.js'
 import { LongTimers } from './long-timers.js'
 
+const STEPS_PER_TIMER = 100
+
 /** Schedules the events that depend on a node's clock: named timers, sleeps and RPC timeouts. */
 export class TimerScheduler {
   /** Called when a process starts a timer, a sleep or an RPC timeout. */
@@ -28,6 +30,7 @@ export class TimerScheduler {
 
   set(node: SimNode, name: string, delay: Micros): void {
     const { scheduler } = this
+    this.turn.envSteps += STEPS_PER_TIMER
     if (node.env?.host?.labelOfTimer?.(name) === undefined) {
       this.onSet?.(node, delay)
       this.turn.onTimer?.(name, delay)
@@ -101,6 +104,7 @@ export class TimerScheduler {
     if (call !== undefined) this.callOfWake?.set(action, call)
     this.onSet?.(node, delay)
     turn.unsettled = true
+    turn.envSteps += STEPS_PER_TIMER
     const at = scheduler.now + node.elapsed + delay
     if (node.elapsed > 0) this.recordLateStart(node, action)
     scheduler.add(at, QueuedKind.wake, node.index, NONE, node.incarnation, turn.cause, action)

@@ -3,10 +3,10 @@ import { performance } from 'node:perf_hooks'
 import { rmSync } from 'node:fs'
 import { afresh, outlives, type Failure, type Outliving, type RunSummary, type Signal } from 'seedbed/search'
 import { FailureKinds } from '../../runs/search/internal.js'
-import { otherPath, shrunkPath } from '../files/failure-files.js'
+import { shrunkPath } from '../files/failure-files.js'
 import { explainFailure } from './explain-failure.js'
 import type { CampaignContext } from './job.js'
-import { type SavedFailure, createUnshrunkResult } from './saved-failure.js'
+import { type SavedFailure, createUnshrunkResult, saveShrunkFailure } from './saved-failure.js'
 import {
   type IsolatedRun,
   type AnnotatedRunSummary,
@@ -310,10 +310,7 @@ export class FoundFailures {
   private async shrink(key: FailureKey, kept: SavedFailure, rank: number): Promise<void> {
     const { failure, file } = kept
     const keepSmall = (shrunk: LimitedShrinkResult): void => {
-      const written = file && this.job.files?.keepAs(shrunkPath(file), shrunk.failure)
-      const otherFile = file && shrunk.other && this.job.files?.keepAs(otherPath(file), shrunk.other)
-      const files = { ...(written !== undefined && { file: written }), otherFile }
-      this.kept.set(key, { ...kept, shrunk: { ...shrunk, ...files } })
+      this.kept.set(key, { ...kept, shrunk: saveShrunkFailure(shrunk, file, this.job.files) })
       this.job.listener.onKept?.(this.kept.get(key))
     }
     const limits = this.limitsOf(rank)

@@ -1,4 +1,5 @@
 import { type Failure, planSize } from 'seedbed/search'
+import { otherPath, shrunkPath } from '../files/failure-files.js'
 import type { LimitedShrinkResult } from './shrink-within.js'
 import type { FailureRecord } from './failure-record.js'
 
@@ -35,4 +36,16 @@ export interface FailureFiles {
   /** Writes a failure file under its default name. @param name - a label to use in the file name instead of the seed, such as `smoke-test` */
   keep(failure: Failure, name?: string): string | undefined
   keepAs(path: string, failure: Failure): string | undefined
+}
+
+/** Writes the results of shrinking beside the file of the original failure. */
+export function saveShrunkFailure(
+  shrunk: LimitedShrinkResult,
+  original: string | undefined,
+  files: FailureFiles | undefined,
+): SavedShrunkFailure {
+  if (!original) return shrunk
+  const file = files?.keepAs(shrunkPath(original), shrunk.failure)
+  const otherFile = shrunk.other && files?.keepAs(otherPath(original), shrunk.other)
+  return { ...shrunk, ...(file !== undefined && { file }), ...(otherFile !== undefined && { otherFile }) }
 }

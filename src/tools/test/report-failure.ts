@@ -157,12 +157,21 @@ async function saveAndDescribeFailure(
       ...(isLeftOut && { known: undefined }),
       ...(isStored && createCommitNote(files, notes, isNew)),
       ...(!(isLeftOut && isScriptOnlyFailure(failure)) && createAdoptNote(file, isLeftOut)),
-      also: shrunk?.other && formatOtherFailure(shrunk.other, files.write(shrunk.other, home, 'other')),
+      also: saveAndDescribeOther(kept, place, home),
       unshrunk: kept.unshrunk,
       trouble: files.troubles,
     },
   })
   return { message, frame: result && findCodeFrame(result, job.code.scenario) }
+}
+
+/** Writes the second failure that shrinking has met, if any, and returns its description. */
+function saveAndDescribeOther(
+  { shrunk }: SavedFailure,
+  { files }: TestContext,
+  home: Reference | undefined,
+): string[] | undefined {
+  return shrunk?.other && formatOtherFailure(shrunk.other, files.write(shrunk.other, home, 'other'))
 }
 
 /** Returns undefined if the rerun explains a failure better: a campaign explains an unshrunk run of programs without source lines and labels. */

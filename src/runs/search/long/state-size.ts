@@ -20,8 +20,8 @@ type Contents = readonly [count: number, items: readonly unknown[]]
  * @param env - the `env` of its process, which does not count
  * @param inspects - whether to read `#private` fields and the closure of a method too, which is slow
  */
-export function estimateStateSize(state: object, env: { readonly disk: object }, inspects: boolean): number {
-  const seen = new Set<unknown>([env, env.disk])
+export function estimateStateSize(state: object, env: object, inspects: boolean): number {
+  const seen = new Set<unknown>([env, Reflect.get(env, 'disk')])
   const queue: [value: unknown, weight: number][] = [[state, 1]]
   let words = 0
   for (const [value, weight] of queue) {
