@@ -6,7 +6,7 @@ import { FailureKinds } from '../../runs/search/internal.js'
 import { shrunkPath } from '../files/failure-files.js'
 import { explainFailure } from './explain-failure.js'
 import type { CampaignContext } from './job.js'
-import { type SavedFailure, createUnshrunkResult } from './saved-failure.js'
+import { type SavedFailure, createUnshrunkResult, saveShrunkFailure } from './saved-failure.js'
 import {
   type IsolatedRun,
   type AnnotatedRunSummary,
@@ -310,8 +310,7 @@ export class FoundFailures {
   private async shrink(key: FailureKey, kept: SavedFailure, rank: number): Promise<void> {
     const { failure, file } = kept
     const keepSmall = (shrunk: LimitedShrinkResult): void => {
-      const written = file && this.job.files?.keepAs(shrunkPath(file), shrunk.failure)
-      this.kept.set(key, { ...kept, shrunk: { ...shrunk, ...(written !== undefined && { file: written }) } })
+      this.kept.set(key, { ...kept, shrunk: saveShrunkFailure(shrunk, file, this.job.files) })
       this.job.listener.onKept?.(this.kept.get(key))
     }
     const limits = this.limitsOf(rank)

@@ -1,4 +1,5 @@
 import { type Failure, planSize } from 'seedbed/search'
+import { otherPath, shrunkPath } from '../files/failure-files.js'
 import type { LimitedShrinkResult } from './shrink-within.js'
 import type { FailureRecord } from './failure-record.js'
 
@@ -15,6 +16,8 @@ export interface SavedFailure extends FailureRecord {
 /** A shrunk failure, and its file if it could be written. */
 export interface SavedShrunkFailure extends LimitedShrinkResult {
   readonly file?: string
+  /** The file of `other`. */
+  readonly otherFile?: string | undefined
 }
 
 /** Wraps an unshrunk failure as the result of shrinking that was interrupted immediately. */
@@ -33,4 +36,16 @@ export interface FailureFiles {
   /** Writes a failure file under its default name. @param name - a label to use in the file name instead of the seed, such as `smoke-test` */
   keep(failure: Failure, name?: string): string | undefined
   keepAs(path: string, failure: Failure): string | undefined
+}
+
+/** Writes the results of shrinking beside the file of the original failure. */
+export function saveShrunkFailure(
+  shrunk: LimitedShrinkResult,
+  original: string | undefined,
+  files: FailureFiles | undefined,
+): SavedShrunkFailure {
+  if (!original) return shrunk
+  const file = files?.keepAs(shrunkPath(original), shrunk.failure)
+  const otherFile = shrunk.other && files?.keepAs(otherPath(original), shrunk.other)
+  return { ...shrunk, ...(file !== undefined && { file }), ...(otherFile !== undefined && { otherFile }) }
 }

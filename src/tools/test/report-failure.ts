@@ -6,6 +6,7 @@ import type { RunResult } from 'seedbed'
 import { runReport } from 'seedbed/report'
 import { type Failure, replay } from 'seedbed/search'
 import { type Reason, getRunReasons } from '../../runs/search/verdict.js'
+import { formatOtherFailure } from '../campaign/explanation-layout.js'
 import { evaluateRun } from '../campaign/evaluate-run.js'
 import { type CampaignOutcome, describeErrorBesideFailure } from '../campaign/outcome.js'
 import type { SavedFailure } from '../campaign/saved-failure.js'
@@ -156,11 +157,21 @@ async function saveAndDescribeFailure(
       ...(isLeftOut && { known: undefined }),
       ...(isStored && createCommitNote(files, notes, isNew)),
       ...(!(isLeftOut && isScriptOnlyFailure(failure)) && createAdoptNote(file, isLeftOut)),
+      also: saveAndDescribeOther(kept, place, home),
       unshrunk: kept.unshrunk,
       trouble: files.troubles,
     },
   })
   return { message, frame: result && findCodeFrame(result, job.code.scenario) }
+}
+
+/** Writes the second failure that shrinking has met, if any, and returns its description. */
+function saveAndDescribeOther(
+  { shrunk }: SavedFailure,
+  { files }: TestContext,
+  home: Reference | undefined,
+): string[] | undefined {
+  return shrunk?.other && formatOtherFailure(shrunk.other, files.write(shrunk.other, home, 'other'))
 }
 
 /** Returns undefined if the rerun explains a failure better: a campaign explains an unshrunk run of programs without source lines and labels. */
