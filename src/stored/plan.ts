@@ -4,7 +4,11 @@ import type { LegacySwitch } from '../engine/kernel/legacy.js'
 import type { Plan } from '../runs/run/plan.js'
 
 /** The behaviour of all releases that wrote failures and journals up to format 3, and links up to format 9. */
-export const SWITCHES_OF_FORMAT_3: readonly LegacySwitch[] = ['coarse-digest', 'majority-by-default', 'script-moves-excuse-nothing']
+export const SWITCHES_OF_FORMAT_3: readonly LegacySwitch[] = [
+  'coarse-digest',
+  'majority-by-default',
+  'script-moves-excuse-nothing',
+]
 
 /** The further behaviour that all releases up to 2.0.0 had. It changes the events only of programs and servers, so links to the studio do not need it. */
 const SWITCHES_OF_2_0: readonly LegacySwitch[] = [
