@@ -20,7 +20,6 @@ const started = ['main', 'command', 'worker']
   .map((name) => ({ name, source: `src/tools/cli/${name}.ts` }))
   .concat({ name: 'lab-worker', source: 'src/tools/cli/lab/worker.ts' })
   .concat({ name: 'campaign-worker', source: 'src/tools/campaign/threads/worker.ts' })
-  .concat({ name: 'test-worker', source: 'src/tools/test/worker.ts' })
   .concat({ name: 'real-server', source: 'src/tools/cli/real/server.ts' })
   .concat({ name: 'check-process', source: 'src/tools/cli/check/process.ts' })
   .concat({ name: 'overview', source: 'src/tools/cli/list/overview.ts' })

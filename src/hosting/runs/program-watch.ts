@@ -7,7 +7,6 @@ import { runUntilSettled } from './smoke/rounds.js'
 import { SmokeTest } from './smoke/smoke-test.js'
 import { type Waiting, watchWaiting } from './waiting.js'
 import type { Observed } from './observed.js'
-import { InputError } from '../../engine/input/index.js'
 import { type Gap } from '../../engine/input/gap.js'
 
 const looked: ProgramWatch['looked'] = (node, { processes }, events) =>
@@ -21,12 +20,6 @@ const toUnreachedGap = (id: string): Gap => ({
 
 /** Watches the connections of programs. The plan may add a smoke test, and the options a survey. */
 export function watchPrograms({ world, parts, plan, history, options }: ProgramWatchContext): ProgramWatch {
-  // Programs could not find a world of another context, and would use real timers and sockets.
-  if (!Object.prototype.isPrototypeOf.call(Object.prototype, world))
-    throw new InputError(
-      'scenario',
-      "programs cannot run in the sandbox of jest or of vitest's vm pools. Export the scenario from a module of its own, and give it to assertPasses",
-    )
   if (!isHosting(parts.servers.process)) return { looked, beforeChecks() {}, end: () => ({}) }
   const connections = new Connections(world)
   const findWaiting = watchWaiting(world, connections, parts, options.observes === 'lines')

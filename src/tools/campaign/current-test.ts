@@ -16,8 +16,6 @@ export interface CurrentTest {
   readonly timeout?: number
   /** Returns whether the runner has cancelled the test, or has ended it. */
   readonly isOver?: () => boolean
-  /** The parent thread's timeout signal, if the test was delegated to a worker. */
-  readonly signal?: { readonly aborted: boolean }
 }
 
 export interface VitestTask {

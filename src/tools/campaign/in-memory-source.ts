@@ -81,7 +81,13 @@ export class InMemorySource implements ScenarioSource {
 
   /** Returns what seedbed's loader needs to load the scenario for `step`. @throws InputError if it would load different code */
   async subjectFor(step: string): Promise<Subject | undefined> {
-    const difference = (await this.describeMock()) ?? (await this.difference())
+    const mock = await this.describeMock()
+    if (mock !== undefined)
+      throw new InputError(
+        'scenario',
+        `${step} loads "${this.code.scenario.name}" without the test runner, but ${mock}. Use it in a test file without that mock`,
+      )
+    const difference = await this.difference()
     if (difference !== undefined)
       throw new InputError(
         'scenario',

@@ -2,14 +2,13 @@
 import { existsSync } from 'node:fs'
 import type { Scenario } from 'seedbed'
 import type { Failure } from 'seedbed/search'
-import type { StoredTestMetadata, TestRunner } from '../../runs/search/failing-test.js'
+import type { StoredTestMetadata } from '../../runs/search/failing-test.js'
 import { getScenarioDuration, listCommonPlanTraits } from '../campaign/outdated-plan.js'
 import type { AcceptingTest } from '../files/accepted.js'
-import type { Subject } from '../load/subject.js'
 import { textOf } from '../files/project.js'
 import { readRegressions, type Regression } from '../files/regressions.js'
 import { statOf } from '../files/write-whole.js'
-import type { CurrentTest, VitestTask } from '../campaign/current-test.js'
+import type { VitestTask } from '../campaign/current-test.js'
 import { checkAtEndOfFile } from './end-of-file.js'
 import { toMissingTestGap, warnOfUnusedRegressions } from './orphans.js'
 import { findTestFilesWithFailures } from './find-regression-files.js'
@@ -31,12 +30,6 @@ export interface TestPosition {
   readonly task?: VitestTask
   /** An error that captures the call site of `simTest`, which the running test's stack lacks. */
   readonly definition?: Error
-  /** `subject`, `current`, `runner`, `accepting` and `otherTitles` are set if the test was delegated to a worker thread, which cannot see the test runner. */
-  readonly subject?: Subject
-  readonly current?: CurrentTest
-  readonly runner?: TestRunner
-  readonly accepting?: AcceptingTest
-  readonly otherTitles?: readonly string[] | undefined
 }
 
 /** A stored failure that may belong to another scenario. It counts only if its plan fits this one. */
@@ -93,8 +86,8 @@ export class RegressionOwner {
     private readonly titled?: TitledTest,
   ) {
     const { called } = getTestFileState(testFile)
-    this.accepting = position.accepting ?? this.nameAmong(called)
-    this.otherTitles = position.otherTitles ?? titled?.numberedOthers
+    this.accepting = this.nameAmong(called)
+    this.otherTitles = titled?.numberedOthers
     called.push(this)
   }
 

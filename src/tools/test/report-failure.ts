@@ -44,12 +44,6 @@ export interface FailedTestOutcome extends Pick<Reason, 'verdict' | 'message'> {
   readonly frame?: string | undefined
 }
 
-/** A `console` call forwarded from a test's worker thread. An empty message only polls the abort signal. */
-export interface ForwardedConsoleCall {
-  readonly method?: 'log' | 'warn'
-  readonly text?: string
-}
-
 /** Appends an error to the report of a violation. */
 export const withError = (outcome: FailedTestOutcome, error: unknown): FailedTestOutcome => ({
   ...outcome,

@@ -36,11 +36,7 @@ export class TimeLimit {
   }
 
   get aborted(): boolean {
-    return (
-      this.test.signal?.aborted === true ||
-      this.isLate ||
-      this.elapsed >= (this.isFailing ? this.ofFailure : this.ofPass)
-    )
+    return this.isLate || this.elapsed >= (this.isFailing ? this.ofFailure : this.ofPass)
   }
 
   /** Whether the runner has ended the test, and so will not show its error. */
@@ -64,7 +60,7 @@ export class TimeLimit {
 
   /** Appends advice on raising the timeout to an undecided test's message, if the test ran out of time. */
   withAdvice(message: string): string {
-    if (!this.aborted || this.test.signal !== undefined) return message
+    if (!this.aborted) return message
     return `${message}\n  The test had to end after ${Math.round(this.elapsed / 100) / 10} s. ${this.advice}`
   }
 }

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
 import { UserProject } from '../user-project.js'
 
-it('jest runs programs from CommonJS without a flag, and never in its sandbox', async ({ skip }) => {
+it('jest runs programs from CommonJS without a flag, and loads their scenario once', async ({ skip }) => {
   if (spawnSync('jest', ['--version']).status !== 0) skip('jest is not in PATH')
   const project = new UserProject()
   onTestFinished(() => rmSync(project.folder, { recursive: true, force: true }))
@@ -11,7 +11,8 @@ it('jest runs programs from CommonJS without a flag, and never in its sandbox', 
   project.write('member.js', `setTimeout(() => { throw new Error('broken') }, 100)`)
   project.write(
     'ticks.js',
-    `const servers = require('seedbed/node').cluster('./member.js', { count: 1 })
+    `require('node:fs').appendFileSync('loads.txt', 'loaded')
+    const servers = require('seedbed/node').cluster('./member.js', { count: 1 })
     exports.ticks = require('seedbed').scenario({ name: 'ticks', servers, duration: 300, checks: [] })`,
   )
   project.write(
@@ -21,10 +22,16 @@ it('jest runs programs from CommonJS without a flag, and never in its sandbox', 
     const { run, scenario } = require('seedbed'), { assertPasses } = require('seedbed/test'), { ticks } = require('./ticks.js')
     jest.setTimeout(600_000)
     test('program', () => expect(assertPasses(ticks, { seeds: 1 })).rejects.toThrow('broken'))
-    test('sandbox', () => expect(run(ticks, { seed: 1 })).rejects.toThrow('sandbox of jest'))
+    test('run', async () => require('node:fs').writeFileSync('digest.txt', (await run(ticks, { seed: 1 })).digest))
     test('protocol', () => run(scenario({ name: 'idle', servers: { count: 1, process: class { async start() {} } }, duration: 1, checks: [] }), { seed: 1 }))`,
   )
   expect((await project.shell('jest -i')).text).toContain('3 passed, 3 total')
+  expect(project.read('loads.txt')).toBe('loaded')
+  project.write(
+    'plain.js',
+    "require('seedbed').run(require('./ticks.js').ticks, { seed: 1 }).then(({ digest }) => console.log(digest))",
+  )
+  expect((await project.shell('node plain.js')).text).toContain(project.read('digest.txt'))
 })
 
 it('jest --detectOpenHandles formats no stacks for events, and finds the leaks of other tests', async ({

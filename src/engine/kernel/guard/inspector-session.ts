@@ -174,7 +174,7 @@ export class InspectorSession {
     this.exchange.value = value
     const { objectId, value: primitive, unserializableValue } = this.callOnExchange('return this.value')
     const newValue = { objectId, value: primitive, unserializableValue }
-    this.onPause = ({ callFrameId, scopeChain }) => {
+    const assign = ({ callFrameId, scopeChain }: PausedFrame): void => {
       let isAssigned = false
       for (let scopeNumber = 0; scopeNumber < scopeChain.length && !isAssigned; scopeNumber++)
         this.session.post(
@@ -183,6 +183,7 @@ export class InspectorSession {
           (error) => (isAssigned = !error),
         )
     }
+    this.onPause = assign
     pause()
     this.onPause = undefined
   }

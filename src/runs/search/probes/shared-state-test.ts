@@ -154,5 +154,7 @@ export const LOAD_MODULE_REMEDY =
   "load its module in the function of cluster, instead of a static import or the option replace: const { Server } = await loadModule(() => import('./server.js'))"
 
 function describeVariable({ name, file }: Outliving): string {
-  return !file ? name : `${name} of ${file.split(/[\\/]/).at(-1)}`
+  const [, inPackage] = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file ?? '') ?? []
+  const place = inPackage === undefined ? file?.split(/[\\/]/).at(-1) : `the package ${inPackage}`
+  return place ? `${name} of ${place}` : name
 }

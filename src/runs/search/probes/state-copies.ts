@@ -1,8 +1,7 @@
 /** Gives servers their own contents of the variables that they share, by exchanging these whenever another node acts. No module is loaded again. */
-import { readAssignedGlobals } from '../../../engine/kernel/guard/test-globals.js'
 import { type BatchHooks, runInOwnMacrotasks } from '../../../engine/kernel/macrotask.js'
 import { captureBindings, type ScopeBreakpoints } from '../reflection/bindings.js'
-import type { ServerState } from '../reflection/server-state.js'
+import { readGlobalVariables, type ServerState } from '../reflection/server-state.js'
 import { type Contents, createGlobalSlot, type Slot } from '../reflection/slots.js'
 
 /** The contents that one server has in the slots. A missing slot has its initial contents. */
@@ -116,10 +115,11 @@ export class StateCopies implements BatchHooks {
 
   private findChangedGlobals(): void {
     const { globals } = this.state
-    for (const [key, value] of readAssignedGlobals())
-      if (!Object.is(value, globals.get(key)) && !this.knownGlobals.has(key)) {
-        this.knownGlobals.add(key)
-        this.changed.push(createGlobalSlot(key, globals.get(key)))
-      }
+    for (const [name, [holder, key, value]] of readGlobalVariables()) {
+      const initial = globals.get(name)?.[2]
+      if (Object.is(value, initial) || this.knownGlobals.has(name)) continue
+      this.knownGlobals.add(name)
+      this.changed.push(createGlobalSlot(name, holder, key, initial))
+    }
   }
 }

@@ -10,16 +10,20 @@ import type { Outliving } from './outer-state.js'
 import { ScopeInspector } from './scopes.js'
 import { type Accessors, createValueSlot, type Slot } from './slots.js'
 
-/** A variable as one function sees it, or a private field of one object. */
+/** A variable, or a private field of one object. */
 export interface Binding {
   readonly label: Outliving
+  /** The file of the code that can assign it. */
+  readonly file: string
   /** The name of the variable, or `#field`. */
   readonly key: string
-  /** The function that refers to the variable, or the object with the field. */
+  /** A function that refers to the variable, or the object with the field. */
   readonly holder: object
   /** The functions in whose scope it may be. */
-  readonly functions: readonly object[]
+  readonly functions: object[]
   readonly initial: unknown
+  /** Whether its scope exists only once. */
+  readonly isOfModule?: boolean
 }
 
 /** Evaluates an expression in the scope of a function. */
@@ -82,8 +86,8 @@ export function captureBindings(
     const accessors = createAccessors(binding, evaluate)
     const similar = [...pending].filter(({ key }) => key === binding.key)
     const same = accessors && listAccessed(accessors, similar)
-    // A constant or a local variable of that name. A private field may belong to another class of the object.
-    if (same === undefined && !binding.key.startsWith('#')) pending.delete(binding)
+    // It is a constant, or a local variable hides it. Other functions may still reach a private field or the variable of a module.
+    if (same === undefined && !binding.key.startsWith('#') && !binding.isOfModule) pending.delete(binding)
     for (const one of same ?? []) pending.delete(one)
     if (same?.length) onSlot(createValueSlot(same[0].label, accessors!, same[0].initial))
   }
@@ -92,7 +96,10 @@ export function captureBindings(
     (source, evaluate) => {
       const sought = bySource.get(source)!
       for (const binding of sought) if (pending.has(binding)) capture(binding, evaluate)
-      return sought.some((binding) => pending.has(binding))
+      // A further call can be that of another closure, but has the same module.
+      const left = sought.filter((binding) => pending.has(binding) && !binding.isOfModule)
+      bySource.set(source, left)
+      return left.length > 0
     },
   )
 }

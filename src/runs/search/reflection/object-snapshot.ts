@@ -102,8 +102,13 @@ export function listEntries(object: object, most = DEFAULT_SNAPSHOT_LIMITS.entri
     Array.isArray(object) && object.length > most
       ? Array.from({ length: most }, (_, index) => String(index))
       : Object.getOwnPropertyNames(object).slice(0, most)
+  // A function outside strict mode has both. Reading them searches the call stack.
+  const isSloppy = typeof object === 'function' && names.includes('arguments') && names.includes('caller')
   for (const name of names) {
-    const field = Object.getOwnPropertyDescriptor(object, name)
+    const field =
+      isSloppy && (name === 'arguments' || name === 'caller')
+        ? { value: null }
+        : Object.getOwnPropertyDescriptor(object, name)
     if (field === undefined || name === 'prototype') continue
     if ('value' in field ? !isTrap(field.value) : isTrap(Reflect.get(field, 'get')))
       found.push([name, 'value' in field ? field.value : Reflect.get(object, name)])

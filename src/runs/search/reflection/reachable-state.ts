@@ -24,6 +24,11 @@ import {
 export const MAX_FUNCTIONS = 1_000
 export const MAX_OBJECTS = 20_000
 
+/** An object with more functions than this is a library, such as lodash. Only those are followed whose names some visited code has. */
+const MAX_FOLLOWED_METHODS = 40
+/** Scopes with this many variables exist once, like that of a module. Smaller ones may be instances of one factory. */
+const MIN_VARIABLES_OF_MODULE = 20
+
 /** Matches the files of test runners, whose state, such as the calls of a spy, is not that of a server. */
 const TEST_RUNNER_PATH = /node_modules\/(@?vitest|vite|jiti|tsx|@?jest|expect|tinyspy|chai)\b/
 
@@ -56,6 +61,11 @@ export class ReachableState {
   private readonly weak: [WeakCollection, Outliving][] = []
   /** The names that the functions of each file may assign. */
   private readonly assigned = new Map<string | undefined, Set<string>>()
+  private readonly words = new Set<string>()
+  /** The functions of libraries that no visited code has named, by their names. */
+  private readonly unnamed = new Map<string, Root[]>()
+  /** The bindings in modules, by file, scope and name. */
+  private readonly ofModules = new Map<string, Binding>()
   private readonly opaque = new Map<object, boolean>()
   private readonly globals = readAssignedGlobals()
   private readonly allowance = new SnapshotBudget()
@@ -80,9 +90,11 @@ export class ReachableState {
   listAssignable(): Binding[] {
     const ofExcluded = this.excluded?.listAssignable() ?? []
     return this.bindings.filter(
-      ({ key, label: { file } }) =>
+      ({ key, file, initial }) =>
+        // Packages have many local variables with the names of their functions, and each costs a breakpoint.
+        !(typeof initial === 'function' && isOfPackage(file)) &&
         this.assigned.get(file)?.has(key) &&
-        !ofExcluded.some((one) => one.key === key && one.label.file === file),
+        !ofExcluded.some((one) => one.key === key && one.file === file),
     )
   }
 
@@ -134,10 +146,7 @@ export class ReachableState {
       this.weak.push([object as WeakCollection, label])
       return this.scopes.weakValuesOf(object).forEach((value) => this.add(value, label))
     }
-    for (const [key, value] of this.addSlot(object, label)) {
-      this.add(key, label)
-      this.add(value, label)
-    }
+    this.addEntries(this.addSlot(object, label), label)
     if (Object.prototype.toString.call(object) === '[object Date]')
       this.slots.push(createDateSlot(label, object as Date))
     const classes = listClasses(object).filter((one) => !isNative(one))
@@ -146,6 +155,24 @@ export class ReachableState {
     // The object of `Object.create(methods)` has no class.
     if (prototype !== null && !Object.hasOwn(prototype, 'constructor')) this.add(prototype, label)
     this.addPrivateFields(object, classes, label)
+  }
+
+  private addEntries(entries: readonly (readonly [unknown, unknown])[], label: Outliving): void {
+    const isLibrary = entries.filter(([, value]) => typeof value === 'function').length > MAX_FOLLOWED_METHODS
+    for (const [key, value] of entries) {
+      this.add(key, label)
+      if (!isLibrary || typeof value !== 'function' || typeof key !== 'string' || this.words.has(key))
+        this.add(value, label)
+      else this.unnamed.set(key, [...(this.unnamed.get(key) ?? []), [value, label]])
+    }
+  }
+
+  private addWords(words: Iterable<string>): void {
+    for (const word of words) {
+      this.words.add(word)
+      for (const root of this.unnamed.get(word) ?? []) this.add(...root)
+      this.unnamed.delete(word)
+    }
   }
 
   /** Records the contents of an object, and returns its entries. */
@@ -171,14 +198,14 @@ export class ReachableState {
     for (const [, hidden] of this.scopes.hiddenFieldsOf(value)) this.add(hidden, label)
   }
 
-  private addPrivateFields(holder: object, classes: readonly object[], { name }: Outliving): void {
+  private addPrivateFields(holder: object, classes: readonly object[], label: Outliving): void {
     const declaring = classes.filter((type) => getSource(type).includes('.#'))
     if (declaring.length === 0) return
-    const label = { name, file: this.scopes.fileOf(declaring[0]) ?? '' }
+    const file = this.scopes.fileOf(declaring[0]) ?? ''
     const functions = [...listFunctionsOf(holder), ...declaring.flatMap(listMethods)]
     for (const [key, initial] of this.scopes.hiddenFieldsOf(holder)) {
       this.add(initial, label)
-      this.bindings.push({ label, key, holder, functions, initial })
+      this.bindings.push({ label, file, key, holder, functions, initial })
     }
   }
 
@@ -193,13 +220,23 @@ export class ReachableState {
     this.hasUserCode ||= author !== 'seedbed'
     const source = getSource(code)
     const label = { name: readName(code) || reachedBy.name, file }
-    for (const [, value] of this.addSlot(code, label)) this.add(value, label)
+    this.addWords(listWords(source))
+    const fields = this.addSlot(code, label)
+    this.addEntries(
+      fields.filter(([, value]) => typeof value !== 'function'),
+      label,
+    )
     this.add(Reflect.getPrototypeOf(code), label)
     this.addPrivateFields(code, [code], label)
     // The text and the scopes of a class cover the methods in its body.
-    const methods = listMethods(code)
-    const inside = methods.filter((method) => source.includes(getSource(method)))
-    for (const method of methods) if (!inside.includes(method)) this.add(method, label)
+    const inside = listMethods(code).filter((method) => source.includes(getSource(method)))
+    const prototype: unknown = Object.getOwnPropertyDescriptor(code, 'prototype')?.value
+    const ofPrototype = isObjectOrFunction(prototype) ? listNamedFunctions(prototype) : []
+    for (const entries of [listNamedFunctions(code), ofPrototype])
+      this.addEntries(
+        entries.filter(([, one]) => !inside.includes(one)),
+        label,
+      )
     const assigned = this.assigned.get(file) ?? new Set()
     for (const name of listAssigned(source)) assigned.add(name)
     this.assigned.set(file, assigned)
@@ -221,11 +258,25 @@ export class ReachableState {
         ? this.readImports(initial, words, label)
         : [[key, initial] as const]
       for (const [name, value] of variables) {
-        this.bindings.push({ label: { name, file }, key: name, holder, functions, initial: value })
+        const isOfModule = scope === scopes.at(-1) || Object.keys(scope).length >= MIN_VARIABLES_OF_MODULE
+        this.addBinding(
+          { label: { name, file }, file, key: name, holder, functions: [...functions], initial: value },
+          isOfModule ? scopes.length - scopes.indexOf(scope) : undefined,
+        )
         // The file of an import is unknown.
         this.add(value, value === initial || isOfPackage(file) ? { name, file } : { name })
       }
     }
+  }
+
+  /** @param depth - that of a scope which exists once, so that all its functions see one variable */
+  private addBinding(binding: Binding, depth: number | undefined): void {
+    const id = [binding.file, depth, binding.key].join('\0')
+    const known = depth === undefined ? undefined : this.ofModules.get(id)
+    if (known && Object.is(known.initial, binding.initial))
+      return void known.functions.push(...binding.functions)
+    this.bindings.push({ ...binding, isOfModule: depth !== undefined })
+    if (depth !== undefined) this.ofModules.set(id, binding)
   }
 
   /** Returns the exports that a function names. Compilers turn its imports into fields of a variable. */
@@ -265,10 +316,15 @@ function listClasses(object: object): object[] {
 }
 
 /** Returns the functions in the own fields of an object, with getters and setters. */
+const listNamedFunctions = (holder: object): (readonly [key: PropertyKey, code: object])[] =>
+  Reflect.ownKeys(holder).flatMap((key) =>
+    Object.values(Object.getOwnPropertyDescriptor(holder, key)!)
+      .filter((value): value is object => typeof value === 'function')
+      .map((code) => [key, code] as const),
+  )
+
 const listFunctionsOf = (holder: object): object[] =>
-  Reflect.ownKeys(holder)
-    .flatMap((key): unknown[] => Object.values(Object.getOwnPropertyDescriptor(holder, key)!))
-    .filter((value): value is object => typeof value === 'function' && !isNative(value))
+  listNamedFunctions(holder).flatMap(([, code]) => (isNative(code) ? [] : code))
 
 /** Returns the methods of a class, also the static ones. */
 function listMethods(type: object): object[] {

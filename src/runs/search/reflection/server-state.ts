@@ -20,7 +20,20 @@ import type { Contents, Slot } from './slots.js'
 export interface ServerState {
   /** Undefined if the runtime has no inspector. */
   readonly reachable: ReachableState | undefined
-  readonly globals: ReadonlyMap<string, unknown>
+  readonly globals: ReadonlyMap<string, GlobalVariable>
+}
+
+type GlobalVariable = readonly [holder: object, key: string, value: unknown]
+
+/** Returns the test's globals and environment variables, by their full names. */
+export function readGlobalVariables(): Map<string, GlobalVariable> {
+  const { env = {} } = (Reflect.get(globalThis, 'process') ?? {}) as { readonly env?: object }
+  return new Map<string, GlobalVariable>([
+    ...[...readAssignedGlobals()].map(
+      ([key, value]) => [`globalThis.${key}`, [globalThis, key, value]] as const,
+    ),
+    ...Object.entries(env).map(([key, value]) => [`process.env.${key}`, [env, key, value]] as const),
+  ])
 }
 
 const getFactory = ({ servers: { process } }: ScenarioOptions, id: string): ProcessFactory =>
@@ -51,8 +64,8 @@ export function recordServerState(scenario: Scenario, parameters: Parameters = {
   const parts = scenario.options(configure(scenario, parameters))
   const undone = leftovers.filter(([, left]) => left.isSame())
   for (const [slot] of undone) slot.initial.restore()
-  const globals = readAssignedGlobals()
-  const reachable = ScopeInspector.use((scopes) => search(listRoots(parts, globals), scopes))
+  const globals = readGlobalVariables()
+  const reachable = ScopeInspector.use((scopes) => search(listRoots(parts), scopes))
   for (const [, left] of undone) left.restore()
   const state = { reachable, globals }
   latest.set(getOriginalScenario(scenario), state)
@@ -63,11 +76,12 @@ export function recordServerState(scenario: Scenario, parameters: Parameters = {
 export const getServerState = (scenario: Scenario, parameters?: Parameters): ServerState =>
   latest.get(getOriginalScenario(scenario)) ?? recordServerState(scenario, parameters)
 
-function listRoots(parts: ScenarioOptions, globals: ReadonlyMap<string, unknown>): Root[] {
+function listRoots(parts: ScenarioOptions): Root[] {
   const { starts = [], sharedModules = {} } = getClusterMetadata(parts.servers.process) ?? {}
   const factories = listSharingServers(parts).map((id) => getFactory(parts, id))
   // The modules that members load for themselves are not searched, and may use any collection of the test.
-  const collections = starts.length === 0 ? [] : [...globals].filter(([, value]) => isCollection(value))
+  const collections =
+    starts.length === 0 ? [] : [...readAssignedGlobals()].filter(([, value]) => isCollection(value))
   return [
     ...[...starts, ...factories].map((code): Root => [code, { name: 'a variable' }]),
     ...Object.entries(sharedModules).map(([name, exports]): Root => [exports, { name }]),

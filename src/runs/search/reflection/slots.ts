@@ -61,12 +61,12 @@ export const createDateSlot = (label: Outliving, date: Date): Slot =>
     date.getTime(),
   )
 
-/** Returns the slot of a global variable, which is absent while it is undefined. */
-export function createGlobalSlot(key: string, initial: unknown): Slot {
-  const get = (): unknown => Reflect.get(globalThis, key)
+/** Returns the slot of a global or an environment variable, which is absent while it is undefined. */
+export function createGlobalSlot(name: string, holder: object, key: string, initial: unknown): Slot {
+  const get = (): unknown => Reflect.get(holder, key)
   const set = (value: unknown): unknown =>
-    value === undefined ? Reflect.deleteProperty(globalThis, key) : Reflect.set(globalThis, key, value)
-  return createValueSlot({ name: `globalThis.${key}` }, { get, set }, initial)
+    value === undefined ? Reflect.deleteProperty(holder, key) : Reflect.set(holder, key, value)
+  return createValueSlot({ name }, { get, set }, initial)
 }
 
 const ABSENT = Symbol('absent')

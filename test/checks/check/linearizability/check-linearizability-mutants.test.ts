@@ -63,7 +63,7 @@ const broken: Record<string, Checker> = {
   },
   'forgets a partition': (history, model) =>
     checkLinearizability(
-      history.filter(({ input }) => model.partition?.(input) !== 'y'),
+      history.filter(({ input }) => model.partition?.(input as never) !== 'y'),
       model,
     ),
 }

@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { callers, ensure, external, scenario, services, type Env } from 'seedbed'
 import { campaign } from 'seedbed/search'
 import { listAssigned } from '../../../../src/runs/search/reflection/closures.js'
@@ -46,6 +46,8 @@ const SHARED: [what: string, name: string, create: () => Work][] = [
   ['a bound method', 'push', () => { const list: number[] = [], push = list.push.bind(list); return (n) => push(n) }],
   ['a proxy', 'state', () => { const state = new Proxy({ count: 0 }, {}); return () => ++state.count }],
   ['the implementation of a spy', 'last', () => { let last = 0; return vi.fn(() => ++last) }],
+  ['an environment variable', 'process.env.HOLDER', () => { onTestFinished(() => void delete process.env.HOLDER); return (_, id) => (process.env.HOLDER ??= id) }],
+  ['a function of a large library', 'last', () => { let last = 0; const library = { ...Object.fromEntries(Array.from({ length: 50 }, (_, i) => [i, () => i])), next: () => ++last }; return () => library.next() }],
   ['bytes', 'bytes', () => { const bytes = new Uint8Array(1); return () => ++bytes[0] }],
   ['a Date', 'clock', () => { const clock = new Date(0); return () => clock.setTime(clock.getTime() + 1) }],
   ['a field with a symbol', 'box', () => { const key = Symbol('count'), box = { [key]: 0 }; return () => ++box[key] }],

@@ -183,7 +183,7 @@ describe.each(Object.entries(TESTS))('a %s', { tags: ['long'] }, (_, test) => {
 })
 
 it('an examination keeps the violation of an earlier simulation of the same plan', () => {
-  const examination = new CheckExamination(isOk, undefined, new SystemFields(), 1)
+  const examination = new CheckExamination(isOk, undefined, new SystemFields(), 1, false)
   for (const ok of [false, true]) {
     const node: any = { id: 'n1', process: { item: { ok } } }
     examination.monitor(isOk, { nodes: [node], now: () => 0 }).changed!(node)
