@@ -1,3 +1,4 @@
+import { isObjectPrototype } from '../../src/engine/input/any-realm.js'
 import {
   Binary,
   calculateObjectSize,
@@ -79,7 +80,7 @@ export const isIndex = (name: string): boolean => /^(0|[1-9]\d*)$/.test(name)
 export const sizeOf = (document: Document): number => calculateObjectSize(document)
 
 export const isDocument = (value: unknown): value is Document =>
-  value !== null && typeof value === 'object' && Object.getPrototypeOf(value) === Object.prototype
+  value !== null && typeof value === 'object' && isObjectPrototype(Object.getPrototypeOf(value))
 
 export const hasOperators = (value: unknown): value is Document =>
   isDocument(value) && Object.keys(value).some((name) => name.startsWith('$'))

@@ -26,6 +26,7 @@ import { OwnConnections, OwnGlobals } from './own-globals.js'
 import { OwnSettings } from './own-settings.js'
 import { consoleOf, processOf } from './process.js'
 import { releaseShapes, standIn } from './stand-ins/index.js'
+import { joinClassesDuringRun } from './stand-ins/joined-classes.js'
 import { adaptToRunner, variablesOfTest } from './stand-ins/test-realm.js'
 import { explainByConnection } from './tcp/origin.js'
 import { Workers } from './workers/workers.js'
@@ -131,8 +132,9 @@ class NodeRuntime implements Runtime, Incarnation {
     const line = machine.line.bind(machine)
     const replacements = (this.replacements = Replacements.of(env, options))
     this.workers = new Workers({ main: this, fileSystem, line, replacements }, this.settings)
+    joinClassesDuringRun(env)
     // Most functions of a test use neither `process` nor `fetch`, and creating them takes longer than a hundred events.
-    if (sharesModules) adaptToRunner(env)
+    if (sharesModules) adaptToRunner()
     else this.parts = this.createParts()
     // Clients wait for their next operation, members for messages, and programs with standard input for more of it.
     const waits = options.operation !== undefined || input === true || options.keepsRunning === true

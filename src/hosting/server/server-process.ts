@@ -12,6 +12,7 @@ import { CRASH_SIGNAL } from '../../engine/kernel/host-env.js'
 import { Addresses } from '../machine/addresses.js'
 import { Effects } from '../machine/effects.js'
 import { oldWriterOf } from '../machine/failovers.js'
+import { joinClassesDuringRun } from '../node/stand-ins/joined-classes.js'
 import { beginServer } from '../node/incarnation.js'
 import { isSegment } from '../machine/tcp/segment.js'
 import { refusalOf, Tcp } from '../machine/tcp/tcp.js'
@@ -124,6 +125,7 @@ export abstract class ServerProcess implements Process, HostHooks {
     this.#tcp = new Tcp(this.#effects, this.#timers)
     this.#random = env.random(name)
     beginServer(this, this.#effects)
+    joinClassesDuringRun(env)
     env.hosts(this)
   }
 

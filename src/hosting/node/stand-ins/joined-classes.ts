@@ -1,5 +1,6 @@
-/** A sandboxed test file has other built-in classes than the modules that members load. During runs, `instanceof` accepts those of both. */
+/** A sandboxed test file has other built-in classes than programs, servers and the modules that members load. During runs, `instanceof` accepts those of both. */
 import type { HostEnv } from '../../../engine/kernel/index.js'
+import { getTestRealm } from '../sandbox.js'
 import type { Realm } from './route.js'
 
 /** The classes that get the hook. `TypeError` and the like inherit it. */
@@ -45,10 +46,11 @@ export function joinClasses(realm: Realm): void {
   twinsByRealm.set(realm, twins)
 }
 
-export function joinClassesDuringRun(env: HostEnv, realm: Realm): void {
+/** Does nothing outside a sandbox. */
+export function joinClassesDuringRun(env: HostEnv): void {
+  const twins = twinsByRealm.get(getTestRealm())
   const belongings = env.belongingsOf(env.id)
-  if (belongings.has('joined classes')) return
-  const twins = twinsByRealm.get(realm)!
+  if (twins === undefined || belongings.has('joined classes')) return
   const own = active?.twins === twins ? active : (active = { twins, runs: 0 })
   own.runs++
   belongings.set('joined classes', {

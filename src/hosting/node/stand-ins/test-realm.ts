@@ -3,12 +3,11 @@ import realProcess from 'node:process'
 import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { outsideHandlers, runIgnoringAsyncResources } from '../../../engine/kernel/guard/context.js'
 import { simulateClocks } from '../../../engine/kernel/guard/simulated-clocks.js'
-import type { HostEnv } from '../../../engine/kernel/index.js'
 import { current, type Incarnation } from '../incarnation.js'
 import { rejectProcessListener } from '../member-modules/member-mistakes.js'
 import { getTestRealm, setTestRealm } from '../sandbox.js'
 import { routeOwnGlobals } from './globals.js'
-import { joinClasses, joinClassesDuringRun } from './joined-classes.js'
+import { joinClasses } from './joined-classes.js'
 import { routeLanguageOf } from './language.js'
 import { type AnyFunction, type Realm, route } from './route.js'
 import { isOrWrapsAnyOf } from '../../../engine/kernel/guard/wrappers.js'
@@ -63,9 +62,8 @@ export function variablesOfTest(): NodeJS.ProcessEnv {
 }
 
 /** Wraps the parts of the process that a runner may have replaced since the last call. Call it at each start of a function of the test. */
-export function adaptToRunner(env: HostEnv): void {
+export function adaptToRunner(): void {
   const realm = getTestRealm()
-  if (realm !== globalThis) joinClassesDuringRun(env, realm)
   runIgnoringAsyncResources(() =>
     outsideHandlers(() => {
       routeSavedProcess()
