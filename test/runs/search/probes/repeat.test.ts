@@ -126,7 +126,8 @@ describe('the reproducibility test of a passing campaign', () => {
       return starts
     }
     expect(await startsOf({ seeds: 5 })).toBe(6)
-    const longRuns = 28
+    // The first stage of the longest run is one of them.
+    const longRuns = 29
     expect(await startsOf({ seeds: 100 })).toBe(102 + longRuns)
     const shards: number[] = []
     for (const index of [1, 2, 3, 4]) shards.push(await startsOf({ seeds: 100, shard: { index, count: 4 } }))
