@@ -57,7 +57,7 @@ export default scenario({
   parameters: { bug: 'retry', fixed: false },
   choices: { bug: ['retry'] },
   build: ({ fixed }) => ({
-    servers: { count: 3, process: (env: Env) => new Acceptor(env) },
+    servers: { count: 3, quorum: 2, process: (env: Env) => new Acceptor(env) },
     clients: {
       count: 3,
       process: (env: ClientEnv) => new Client(env, fixed),

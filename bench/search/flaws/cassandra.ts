@@ -175,7 +175,7 @@ export default scenario({
   parameters: { bug: 'ballot', fixed: false },
   choices: { bug: ['ballot'] },
   build: ({ fixed }) => ({
-    servers: { count: 3, process: (env: Env<Call | Answer>) => new Cassandra(env, fixed) },
+    servers: { count: 3, quorum: 2, process: (env: Env<Call | Answer>) => new Cassandra(env, fixed) },
     clients,
     faults: nemesis(),
     duration,

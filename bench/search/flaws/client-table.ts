@@ -55,7 +55,11 @@ export default scenario({
   parameters: { bug: 'table', fixed: false },
   choices: { bug: ['table'] },
   build: ({ fixed }) => ({
-    servers: { count: 3, process: (env: Env<Message | Answer>) => new ClientTableReplica(env, fixed) },
+    servers: {
+      count: 3,
+      quorum: 2,
+      process: (env: Env<Message | Answer>) => new ClientTableReplica(env, fixed),
+    },
     clients,
     faults: nemesis(),
     duration,

@@ -121,7 +121,7 @@ export default scenario({
   parameters: { bug: 'amnesia', fixed: false },
   choices: { bug: ['amnesia'] },
   build: ({ fixed }) => ({
-    servers: { count: 3, process: Replica },
+    servers: { count: 3, quorum: 2, process: Replica },
     clients: { count: 3, process: (env: ClientEnv) => new Client(env, fixed), workload: commands },
     faults: nemesis(),
     faultModel: oneDown,

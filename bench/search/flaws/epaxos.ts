@@ -182,7 +182,7 @@ export default scenario({
   parameters: { bug: 'deps', fixed: false },
   choices: { bug: ['deps'] },
   build: ({ fixed }) => ({
-    servers: { count: 3, process: (env: Env) => new Replica(env, fixed) },
+    servers: { count: 3, quorum: 2, process: (env: Env) => new Replica(env, fixed) },
     clients: callers(SERVERS, { workload: commands, timeout: 500 }),
     faults: nemesis(),
     duration,

@@ -237,7 +237,7 @@ export default scenario({
   parameters: { bug: 'diverge', fixed: false },
   choices: { bug: ['diverge'] },
   build: ({ fixed }) => ({
-    servers: { count: 3, process: (env: Env<Message | Answer>) => new Broker(env, fixed) },
+    servers: { count: 3, quorum: 2, process: (env: Env<Message | Answer>) => new Broker(env, fixed) },
     clients,
     faults: nemesis(),
     duration,

@@ -22,6 +22,7 @@ export default scenario({
   build: ({ bug, fixed }) => ({
     servers: {
       count: 3,
+      quorum: 2,
       process: (env: Env<Message | Answer>) => new LateVoteRaft(env, bug, fixed ? '' : bug, 0),
     },
     clients,

@@ -49,7 +49,7 @@ export default scenario({
   parameters: { bug: 'accept2', fixed: false },
   choices: { bug: ['accept2'] },
   build: ({ fixed }) => ({
-    servers: { count: 3, process: (env: Env) => new Acceptor(env, fixed) },
+    servers: { count: 3, quorum: 2, process: (env: Env) => new Acceptor(env, fixed) },
     clients: { count: 3, process: Appender, workload: workloadOf(({ client, n }) => `${client}.${n}`) },
     faults: nemesis(),
     duration,

@@ -227,7 +227,7 @@ export default scenario({
   parameters: { bug: 'accept', fixed: false },
   choices: { bug: ['accept'] },
   build: ({ fixed }) => ({
-    servers: { count: 3, process: (env: Env<Message | Answer>) => new Paxos(env, fixed) },
+    servers: { count: 3, quorum: 2, process: (env: Env<Message | Answer>) => new Paxos(env, fixed) },
     clients,
     faults: nemesis(),
     duration,

@@ -254,7 +254,7 @@ export default scenario({
   parameters: { bug: 'prevote', fixed: false },
   choices: { bug: ['prevote'] },
   build: ({ fixed }) => ({
-    servers: { count: 3, process: (env: Env<Message | Answer>) => new PreVoteRaft(env, fixed) },
+    servers: { count: 3, quorum: 2, process: (env: Env<Message | Answer>) => new PreVoteRaft(env, fixed) },
     clients,
     faults: nemesis(),
     duration,

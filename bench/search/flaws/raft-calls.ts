@@ -176,7 +176,7 @@ export default scenario({
   parameters: { bug: 'figure8b', fixed: false },
   choices: { bug: ['figure8b'] },
   build: ({ fixed }) => ({
-    servers: { count: 5, process: (env: Env) => new Raft(env, fixed) },
+    servers: { count: 5, quorum: 3, process: (env: Env) => new Raft(env, fixed) },
     clients: callers(SERVERS, { workload: commands, timeout: 250, retries: 4, pauseAfterError: 20 }),
     faults: nemesis(),
     duration,

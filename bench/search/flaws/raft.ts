@@ -23,6 +23,7 @@ export default scenario({
     return {
       servers: {
         count: resizes ? 5 : servers,
+        quorum: Math.floor((resizes ? 5 : servers) / 2) + 1,
         process: (env: Env<Message | Answer>) => new Raft(env, bug, fixed ? '' : bug, batch),
       },
       clients,

@@ -46,6 +46,7 @@ export default scenario({
   build: ({ bug, fixed }) => ({
     servers: {
       count: 3,
+      quorum: 2,
       process: (env: Env<Message | Answer>) => new ReadIndexRaft(env, bug, fixed ? '' : bug, 0),
     },
     clients,

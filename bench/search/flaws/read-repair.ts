@@ -61,7 +61,7 @@ export default scenario({
   parameters: { bug: 'monotonic', fixed: false },
   choices: { bug: ['monotonic'] },
   build: ({ fixed }) => ({
-    servers: { count: 3, process: (env: Env) => new Replica(env, fixed) },
+    servers: { count: 3, quorum: 2, process: (env: Env) => new Replica(env, fixed) },
     clients: callers(['n1', 'n2', 'n3'], { workload: commands, timeout: 250 }),
     faults: nemesis(),
     duration,

@@ -128,7 +128,7 @@ export default scenario({
   parameters: { bug: 'doomstone', fixed: false },
   choices: { bug: ['doomstone'] },
   build: ({ fixed }) => ({
-    servers: { count: 3, process: (env: Env) => new Replica(env, fixed) },
+    servers: { count: 3, quorum: 2, process: (env: Env) => new Replica(env, fixed) },
     clients: callers(SERVERS, { workload: kvWorkload({ operations: 20, mix: { cas: 0 } }), timeout: 400 }),
     faults: nemesis(),
     duration,

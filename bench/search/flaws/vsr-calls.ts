@@ -189,7 +189,7 @@ export default scenario({
   parameters: { bug: 'recovery2', fixed: false },
   choices: { bug: ['recovery2'] },
   build: ({ fixed }) => ({
-    servers: { count: 3, process: (env: Env) => new Replica(env, fixed) },
+    servers: { count: 3, quorum: 2, process: (env: Env) => new Replica(env, fixed) },
     clients: callers(SERVERS, { workload: commands, timeout: 250, retries: 2, pauseAfterError: 20 }),
     faults: nemesis(),
     faultModel: oneDown,

@@ -118,7 +118,7 @@ export default scenario({
   build: ({ bug, fixed }) => {
     const Server = bug === 'transfer' ? DurableReplica : DisklessReplica
     return {
-      servers: { count: 3, process: (env: Env<Message | Answer>) => new Server(env, fixed) },
+      servers: { count: 3, quorum: 2, process: (env: Env<Message | Answer>) => new Server(env, fixed) },
       clients,
       faults: nemesis(),
       duration,

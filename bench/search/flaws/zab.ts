@@ -212,7 +212,7 @@ export default scenario({
   parameters: { bug: 'epoch', fixed: false },
   choices: { bug: ['epoch'] },
   build: ({ fixed }) => ({
-    servers: { count: 3, process: (env: Env<Message | Answer>) => new Zab(env, fixed) },
+    servers: { count: 3, quorum: 2, process: (env: Env<Message | Answer>) => new Zab(env, fixed) },
     clients,
     faults: nemesis(),
     duration,

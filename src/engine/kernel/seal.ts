@@ -33,10 +33,8 @@ let typeWords = WORDS
 /** The minimum array length for caching the hashes of its items. This helps programs that write or send their whole log repeatedly. */
 const MIN_CACHED_ARRAY_LENGTH = 8
 /** For each item of a long array, the 32-bit words that it feeds into the hash. Replaying them is much faster than traversing the item again. */
-const itemHashCache = new WeakMap<
-  object,
-  { readonly words: readonly number[]; readonly depth: number; readonly typeWords: typeof WORDS }
->()
+let itemHashCache = new WeakMap<object, { readonly words: readonly number[]; readonly depth: number }>()
+const coarseItemHashCache: typeof itemHashCache = /* @__PURE__ */ new WeakMap()
 /** Collects the 32-bit words hashed for the current array item, to store in `itemHashCache`; null if the item will not be cached. */
 let recordedHashWords: number[] | null = null
 
@@ -47,7 +45,6 @@ let recordedHashWords: number[] | null = null
 const lastHashedObject = new (class {
   value: unknown = {}
   hash = 0
-  typeWords = WORDS
 })()
 
 /**
@@ -59,8 +56,7 @@ const lastHashedObject = new (class {
  * @internal
  */
 export function seal(value: unknown): number {
-  if (value === lastHashedObject.value && typeWords === lastHashedObject.typeWords)
-    return lastHashedObject.hash
+  if (value === lastHashedObject.value) return lastHashedObject.hash
   foundBytes = false
   recordedHashWords = null
   try {
@@ -69,7 +65,6 @@ export function seal(value: unknown): number {
     else if (typeof value === 'object') {
       lastHashedObject.value = value
       lastHashedObject.hash = hash
-      lastHashedObject.typeWords = typeWords
     }
     return hash
   } catch (error) {
@@ -80,11 +75,16 @@ export function seal(value: unknown): number {
 
 /** Like `seal`, with the hash of the legacy switch `coarse-digest`. */
 export function sealCoarsely(value: unknown): number {
+  const cache = itemHashCache
   typeWords = COARSE_WORDS
+  itemHashCache = coarseItemHashCache
+  // No cached hash of one kind may serve for the other.
+  lastHashedObject.value = WORDS
   try {
     return seal(value)
   } finally {
-    typeWords = WORDS
+    typeWords = lastHashedObject.value = WORDS
+    itemHashCache = cache
   }
 }
 
@@ -135,7 +135,7 @@ function isBytes(value: object): value is Uint8Array {
 function freezeAndHashArrayItem(item: object, hash: number, depth: number): number {
   const known = itemHashCache.get(item)
   // Bypass the cache if the item is now nested deeper than before, because it might exceed `MAX_NESTING_DEPTH`.
-  if (known !== undefined && depth <= known.depth && known.typeWords === typeWords) {
+  if (known !== undefined && depth <= known.depth) {
     const { words } = known
     if (recordedHashWords !== null) for (const word of words) recordedHashWords.push(word)
     return mixAll(hash, words)
@@ -143,7 +143,7 @@ function freezeAndHashArrayItem(item: object, hash: number, depth: number): numb
   if (recordedHashWords !== null || !Object.isFrozen(item)) return freezeAndHashValue(item, hash, depth)
   const words: number[] = (recordedHashWords = [])
   hash = freezeAndHashValue(item, hash, depth)
-  if (recordedHashWords === words) itemHashCache.set(item, { words, depth, typeWords })
+  if (recordedHashWords === words) itemHashCache.set(item, { words, depth })
   recordedHashWords = null
   return hash
 }
@@ -175,21 +175,19 @@ function freezeAndHashObject(value: object, hash: number, depth: number): number
 }
 
 /** The hashes of recent field names, by their length and last letter. Comparing a name costs far less than hashing it. */
-const recentNames = new (class {
-  readonly names = Array.from({ length: 1024 }, () => '')
-  readonly hashes = new Int32Array(1024)
-})()
+const recentNames = Array.from({ length: 1024 }, () => '')
+const recentHashes = new Int32Array(1024)
 
 function addName(names: number, name: string): number {
   const { length } = name
   const last = name.charCodeAt(length - 1)
-  if (typeWords === COARSE_WORDS) return Math.imul(names, 31) + (length << 8) + last
+  if (typeWords !== WORDS) return Math.imul(names, 31) + (length << 8) + last
   const slot = ((length << 5) ^ last) & 1023
-  if (recentNames.names[slot] !== name) {
-    recentNames.names[slot] = name
-    recentNames.hashes[slot] = hashString(name)
+  if (recentNames[slot] !== name) {
+    recentNames[slot] = name
+    recentHashes[slot] = hashString(name)
   }
-  return mix(names, recentNames.hashes[slot])
+  return mix(names, recentHashes[slot])
 }
 
 function hashBytes(bytes: Uint8Array, hash: number): number {

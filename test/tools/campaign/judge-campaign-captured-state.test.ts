@@ -1,7 +1,7 @@
 import { Writable } from 'node:stream'
 import { finished } from 'node:stream/promises'
 import { setImmediate } from 'node:timers/promises'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { ensure, type Env, scenario, type Scenario } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 
@@ -53,13 +53,14 @@ it.each(['pass', 'fail'])(
 )
 
 it('a campaign does not reset a stream that the scenario writes to', async () => {
-  let written = 0
   let received = 0
+  // Extra runs have their own values of variables, but share the calls of a spy.
+  const count = vi.fn()
   const log = new Writable({ write: (_chunk, _encoding, done) => (received++, done()) })
   log.cork()
-  expect(await verdictOf(judging((luck) => (written++, log.write('x'), luck !== 7)))).toBe('fail')
+  expect(await verdictOf(judging((luck) => (count(), log.write('x'), luck !== 7)))).toBe('fail')
   await finished(log.end())
-  expect(received).toBe(written)
+  expect(received).toBe(count.mock.calls.length)
 })
 
 it('a campaign neither resets coverage counters nor warns about them', async () => {

@@ -19,6 +19,9 @@ const accepted = join(folder, 'lock.test.lock.accepted-causes.txt')
 afterAll(() => rmSync(folder, { recursive: true }))
 afterEach(() => vi.restoreAllMocks())
 
+/** Without a bug, the data of these checks never changes. */
+const UNCHANGING = ['check-sees-no-change:one-leader', 'check-sees-no-change:solvent']
+
 /** n1 leads. The known bug: n2 also leads after a restart. */
 function lock({ leads = (id, hasRestarted) => id === 'n2' && hasRestarted, later = () => {} } = {}) {
   const process = (env) => ({
@@ -44,6 +47,7 @@ function lock({ leads = (id, hasRestarted) => id === 'n2' && hasRestarted, later
     faults: nemesis({ only: ['crash'], most: 1 }),
     duration: 1000,
     checks,
+    untested: UNCHANGING,
   })
 }
 
@@ -234,7 +238,7 @@ test('a known failure applies only to the test and parameters that it was record
   const tested = scenario({
     name: 'lock',
     parameters: { size: 1 },
-    build: () => ({ servers, checks, duration }),
+    build: () => ({ servers, checks, duration, untested: UNCHANGING }),
   })
   await accept(tested, options)
   await check(tested, { ...options, parameters: { size: 1 } })
