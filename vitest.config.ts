@@ -4,7 +4,7 @@ import { mnemonistAlias } from './scripts/mnemonist.mjs'
 import { NATIVE_MODULES, nativeModules } from './scripts/native-modules.mjs'
 import { pictureScript } from './scripts/picture-script.js'
 import { raceProgram } from './scripts/race-program.js'
-import { BlockedFilesReporter, RecordingReporter } from './test/reporters.js'
+import { BlockedFilesReporter, RecordingReporter, ShortReporter } from './test/reporters.js'
 import { Sequencer } from './test/sequencer.js'
 import { V8_FLAGS } from './test/v8-flags.js'
 
@@ -23,7 +23,6 @@ const rules = [
   'test/exports.test.ts',
   'test/family-lists.test.ts',
   'test/short-lived-runs.test.ts',
-  'test/tiers.test.ts',
 ]
 
 /** Playwright makes Node track all promises until the process ends. That slows later runs, and disables the light watch of the guard. It also replaces `process.cwd`. */
@@ -49,13 +48,13 @@ const embeddedScripts = {
   },
 }
 
-/** `npm test` leaves out the tests with this tag: see scripts/test-parts.mjs. */
+/** `npm test` leaves out the tests with this tag: see scripts/lanes.mjs. */
 const tags = [{ name: 'long' }]
 
 const plugins = [nativeModules({ ...pictureScript, ...raceProgram }), embeddedScripts]
 const server = { deps: { external: [NATIVE_MODULES] } }
 
-const setupFiles = ['test/cpu-time.ts', 'test/global-install.ts']
+const setupFiles = ['test/global-install.ts']
 
 /** A busy machine is no reason to fail: no test is timed. */
 const patience = { testTimeout: 600_000, hookTimeout: 600_000, expect: { poll: { timeout: 60_000 } } }
@@ -63,9 +62,12 @@ const patience = { testTimeout: 600_000, hookTimeout: 600_000, expect: { poll: {
 // Tests need no certificates, and each process that they start would read them.
 delete process.env.NODE_EXTRA_CA_CERTS
 
-export default defineConfig({
+export default defineConfig(({ mode }) => ({
   test: {
-    reporters: ['default', new BlockedFilesReporter(), new RecordingReporter()],
+    reporters: [
+      new BlockedFilesReporter(),
+      ...(mode === 'short' ? [new ShortReporter()] : ['default', new RecordingReporter()]),
+    ],
     sequence: { sequencer: Sequencer },
     // By default one core stays idle, which is half of a small machine.
     maxWorkers: '100%',
@@ -93,7 +95,7 @@ export default defineConfig({
       {
         resolve: { alias },
         plugins,
-        test: { name: 'browser', server, tags, setupFiles, include: inBrowser, ...patience },
+        test: { name: 'browser', server, setupFiles, include: inBrowser, ...patience },
       },
       {
         // `npm run check:static` runs these beside oxlint and tsc.
@@ -107,7 +109,6 @@ export default defineConfig({
         // Runs the packed tarball: no alias, nothing from src/.
         test: {
           name: 'e2e',
-          tags,
           setupFiles,
           include: ['test/e2e/**/*.test.ts'],
           globalSetup: ['test/e2e/packed.ts'],
@@ -118,4 +119,4 @@ export default defineConfig({
       },
     ],
   },
-})
+}))

@@ -79,6 +79,12 @@ prepare_debian() {
 prepare_chromium() {
   need debian
   command -v chromium || from_debian chromium
+  command -v chromium-headless-shell || from_debian chromium-headless-shell
+}
+
+prepare_firefox() {
+  need debian
+  command -v firefox-esr || from_debian firefox-esr
 }
 
 prepare_wine() {
@@ -87,16 +93,26 @@ prepare_wine() {
   flock --close "$work/conda.lock" timeout 600 .ci/wine "$work/wine" --install
 }
 
-# Installs the programs that tests start. Without them, those tests would be skipped. The quick tier needs only the servers and jest.
-prepare_programs() {
+prepare_servers() {
   need debian
   from_conda mongodb "mongodb=$MONGODB"
+}
+
+prepare_jest() {
   npm install --no-audit --no-fund --ignore-scripts --before "$PACKAGES_OF" --prefix "$work/jest" "jest@$JEST"
-  [ "$tier" = full ] || return 0
-  need chromium newest_node
+}
+
+prepare_go() {
+  need debian
   from_debian golang-github-hashicorp-raft-boltdb-dev golang-github-coreos-bbolt-dev
   from_conda go "go-nocgo=$GO"
+}
+
+prepare_compose() {
   from_conda compose "docker-compose=$COMPOSE"
+}
+
+prepare_runtimes() {
   from_conda runtimes "bun=$BUN" "deno=$DENO"
 }
 

@@ -7,30 +7,20 @@ trap 'rm -rf "$work"' EXIT
 # `timeout` gives each step a process group that Ctrl-C does not reach.
 trap 'touch "$work/ended"; kill $(ls "$work/running") 2>/dev/null || true; wait; exit 130' INT TERM
 
-# A release replaces the heading "Unreleased" by its version, so it cannot land without the full tier.
-default_tier() {
-  if [[ $(grep --max-count 1 '^## ' CHANGELOG.md) == '## Unreleased'* ]]; then echo quick; else echo full; fi
-}
-
 select_stages() {
-  local name all="${PLAN[*]//,/ }"
-  case ${1:-} in
-    quick | full) tier=$1 && shift ;;
-    *) tier=$(default_tier) ;;
-  esac
+  local name all
+  lane=core
+  if [[ -n ${1:-} && -v PLANS[$1] ]]; then lane=$1 && shift; fi
+  all=$(xargs <<<"${PLANS[$lane]//[,|]/ }")
   for name in "$@"; do
     [[ " $all " != *" $name "* ]] || continue
-    echo ".ci/run: found $name; expected an optional tier (quick or full), then any of these stages: $all" >&2
+    echo ".ci/run: found $name; expected an optional lane (${!PLANS[*]}), then stages of that lane. Those of $lane are: $all" >&2
     exit 2
   done
-  echo "== the $tier tier"
-  selected=$*
-  is_whole_tier=false
-  [ $# -eq 0 ] || return 0
-  is_whole_tier=true
-  for name in $all; do
-    [[ $tier == quick && " $ONLY_IN_FULL_TIER " == *" $name "* ]] || selected+=" $name"
-  done
+  echo "== the lane $lane"
+  selected=${*:-$all}
+  is_whole_lane=false
+  [ $# -gt 0 ] || is_whole_lane=true
 }
 
 is_selected() { [[ " $selected " == *" $1 "* ]]; }
@@ -95,7 +85,7 @@ run_row() {
 finish() {
   touch "$work/ended"
   wait
-  echo "== all of CI ($tier tier): $SECONDS s"
+  echo "== the lane $lane: $SECONDS s"
   [ -n "$(ls "$work/failed")" ] || exit 0
   cat "$work"/failed/*
   exit 1

@@ -1,6 +1,6 @@
 // Checks the format, lint rules, types and import rules of some files, in seconds.
 import { execFile } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { CODE, importGraph, onCyclesWith } from './import-graph.mjs'
 
 /** The programs of tests, which tsconfig.json excludes. */
@@ -30,13 +30,15 @@ function check(name, command, files) {
  * Returns whether the files pass. Types are also checked in their direct importers.
  *
  * @param {string[]} changed - paths from the root, which must be the working directory
- * @param {import('./affected-tests.mjs').Texts} texts
+ * @param {string[]} files - all files of the project
  */
-export async function checkFiles(changed, texts) {
+export async function checkFiles(changed, files) {
   const code = changed.filter((file) => CODE.test(file))
   // Deleted files stay in the graph, so that their importers are found.
-  const all = [...code, ...texts.keys()].filter((file) => CODE.test(file))
-  const graph = importGraph(new Map(all.map((file) => [file, texts.get(file) ?? ''])))
+  const all = [...code, ...files].filter((file) => CODE.test(file))
+  const graph = importGraph(
+    new Map(all.map((file) => [file, existsSync(file) ? readFileSync(file, 'utf8') : ''])),
+  )
   const importersOf = (/** @type {string[]} */ files) =>
     [...new Set(files.flatMap((file) => graph.importers.get(file) ?? []))].filter(
       (file) => !code.includes(file),

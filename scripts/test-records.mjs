@@ -1,5 +1,5 @@
 // Reads and writes the records of test runs in build/test-runs/.
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import escapeStringRegexp from 'escape-string-regexp'
 import { root } from './entries.mjs'
 
@@ -8,11 +8,9 @@ import { root } from './entries.mjs'
  *
  * @typedef {object} FileRecord
  * @property {string} file Its path from the root.
- * @property {number} seconds Its CPU time on the reference machine, with its child processes. The time in which vitest compiles it is not included.
  * @property {string[]} ran
  * @property {string[]} skipped
- * @property {string[]} [failed] Each has its error.
- * @property {number} leftOut The number of its tests that belong to the other part.
+ * @property {string[]} failed Each has its error.
  */
 
 const RUNS = `${root}build/test-runs`
@@ -23,24 +21,11 @@ export function writeRun(mode, files) {
   writeFileSync(`${RUNS}/${mode}.json`, JSON.stringify(files))
 }
 
-/** Replaces the progress report of the run in this mode. @param {string} mode @param {string[]} lines */
-export function writeProgress(mode, lines) {
-  mkdirSync(RUNS, { recursive: true })
-  writeFileSync(`${RUNS}/${mode}.txt`, lines.join('\n'))
-}
-
-/** Returns the last progress report in this mode, which remains if a timeout kills the run. @param {string} mode */
-export const readProgress = (mode) =>
-  existsSync(`${RUNS}/${mode}.txt`) ? readFileSync(`${RUNS}/${mode}.txt`, 'utf8') : ''
-
-/** Returns the last run of each mode, the oldest first. @returns {Record<string, FileRecord[] | undefined>} */
-export function readRuns() {
-  const names = existsSync(RUNS) ? readdirSync(RUNS).filter((name) => name.endsWith('.json')) : []
-  names.sort((a, b) => statSync(`${RUNS}/${a}`).mtimeMs - statSync(`${RUNS}/${b}`).mtimeMs)
-  const read = (/** @type {string} */ name) =>
-    /** @type {FileRecord[]} */ (JSON.parse(readFileSync(`${RUNS}/${name}`, 'utf8')))
-  return Object.fromEntries(names.map((name) => [name.replace(/\.json$/, ''), read(name)]))
-}
+/** Returns the records of the last run in each mode. @returns {FileRecord[]} */
+export const readRecords = () =>
+  readdirSync(RUNS).flatMap(
+    (name) => /** @type {FileRecord[]} */ (JSON.parse(readFileSync(`${RUNS}/${name}`, 'utf8'))),
+  )
 
 /**
  * Returns the tests that were skipped and ran in no other run, as `file > suite > test`.

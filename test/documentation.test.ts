@@ -28,7 +28,6 @@ describe('the code examples in the documentation', () => {
 
   it.each(all.filter(isWhole).map((snippet) => [place(snippet), snippet] as const))(
     'run and produce the values in their comments: %s',
-    { tags: 'long' },
     async (name, snippet) => {
       const path = join(folder, `${name.replace(/[^\w-]+/g, '-')}.ts`)
       writeFileSync(path, asModule(snippet))

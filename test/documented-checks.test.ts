@@ -1,4 +1,3 @@
-// @module-tag long
 // Each check and story of the guides catches the bug that its text names, and accepts a correct system.
 // The tutorials show both themselves, and `test/services/documented-checks.test.ts` has the examples with programs.
 import { describe, expect, it } from 'vitest'

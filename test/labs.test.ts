@@ -73,9 +73,8 @@ it.each(
 
 describe.each(labs)('the lab $name', (lab) => {
   const quick = quickOf(lab)
-  const tags = [log, store, snapshots, shards].includes(lab) ? 'long' : []
 
-  it('passes the reference solution and fails a server that does nothing', { tags }, async () => {
+  it('passes the reference solution and fails a server that does nothing', async () => {
     const { solution } = await lab.staff!()
     for (const property of quick) {
       const { name } = property
@@ -84,7 +83,7 @@ describe.each(labs)('the lab $name', (lab) => {
     }
   })
 
-  it('fails each faulty sample solution', { tags }, async () => {
+  it('fails each faulty sample solution', async () => {
     const { mistakes } = await lab.staff!()
     for (const [mistake, { server, loses }] of Object.entries(mistakes)) {
       const property = [...quick, ...propertiesOf(lab)].find(({ name }) => loses.includes(name))!

@@ -1,12 +1,10 @@
 import { relative } from 'node:path'
-import type { Reporter, TestCase, TestModule, TestSpecification, Vitest } from 'vitest/node'
-import { testsIn } from '../scripts/test-parts.mjs'
-import { type FileRecord, writeProgress, writeRun } from '../scripts/test-records.mjs'
-import { measureSlowdown } from '../scripts/test-times.mjs'
-import { partOf, pathOf } from './sequencer.js'
+import { DefaultReporter, type Reporter, type TestCase, type TestModule, type Vitest } from 'vitest/node'
+import { type FileRecord, writeRun } from '../scripts/test-records.mjs'
+import { pathOf } from './sequencer.js'
 
-/** The time after which a file counts as blocked, ms. The longest file takes about a minute. */
-const LIMIT = 300_000
+/** The time after which a file counts as blocked, ms. The longest file takes about five minutes. */
+const LIMIT = 600_000
 
 /** Names test files that do not end. The time limit of vitest cannot end a test that blocks its thread, and its output would not show which one it is. */
 export class BlockedFilesReporter implements Reporter {
@@ -22,90 +20,56 @@ export class BlockedFilesReporter implements Reporter {
   }
 }
 
-/** Records each run in build/test-runs/, and ends `npm test` with a line about the tests that it left out. */
+function createRecord(module: TestModule): FileRecord {
+  const isSkipped = (test: TestCase): boolean => test.result().state === 'skipped'
+  const tests = [...module.children.allTests()]
+  // A suite that makes its tests from missing data has none.
+  const empty = [...module.children.allSuites()].filter(({ children }) => children.size === 0)
+  const failed = [
+    ...module.errors().map(({ message }) => message),
+    ...[...module.children.allTests('failed')].map(
+      (test) => `${test.fullName}: ${test.result().errors?.[0].message}`,
+    ),
+  ]
+  return {
+    file: pathOf(module),
+    ran: tests.filter((test) => !isSkipped(test)).map(({ fullName }) => fullName),
+    skipped: [...tests.filter(isSkipped), ...empty].map(({ fullName }) => fullName),
+    failed: failed.map((text) => text.slice(0, 300)),
+  }
+}
+
+/** Records each run in build/test-runs/, for scripts/test-report.mjs. */
 export class RecordingReporter implements Reporter {
-  private vitest!: Vitest
-  private files: string[] = []
-  private readonly running = new Set<string>()
-  private ended: FileRecord[] = []
-  private slowdowns: number[] = []
+  private mode = ''
 
-  onInit(vitest: Vitest): void {
-    this.vitest = vitest
-  }
-
-  onTestRunStart(files: readonly TestSpecification[]): void {
-    this.files = files.map(pathOf)
-    this.ended = []
-    this.slowdowns = []
-  }
-
-  onTestModuleQueued(module: TestModule): void {
-    this.running.add(pathOf(module))
-    this.saveProgress()
-  }
-
-  onTestModuleEnd(module: TestModule): void {
-    this.running.delete(pathOf(module))
-    this.ended.push(this.recordOf(module))
-    this.slowdowns.push(measureSlowdown())
-    this.saveProgress()
-  }
-
-  private saveProgress(): void {
-    writeProgress(this.vitest.vite.config.mode, [
-      ...this.ended.flatMap(({ file, failed = [] }) => failed.map((text) => `failed: ${file} > ${text}`)),
-      `${this.ended.length} files had ended. Still running: ${[...this.running].join(', ') || 'none'}`,
-    ])
+  onInit({ vite }: Vitest): void {
+    this.mode = vite.config.mode
   }
 
   onTestRunEnd(modules: readonly TestModule[], errors: readonly { message: string }[]): void {
-    const records = modules.map((module) => this.recordOf(module))
-    const slowdown = this.getMedianSlowdown()
-    for (const record of records) record.seconds /= slowdown
-    records[0]?.failed?.push(
+    const records = modules.map(createRecord)
+    records[0]?.failed.push(
       ...errors.map(({ message }) => `(an unhandled error in some file) ${message.slice(0, 300)}`),
     )
-    writeRun(this.vitest.vite.config.mode, records)
-    if (partOf(this.vitest) !== 'short') return
-    const files = this.files.filter((file) => testsIn('short', file) === 'none').length
-    const tests = records.reduce((sum, { leftOut }) => sum + leftOut, 0)
-    this.vitest.logger.log(
-      `Left out: the tests of the tarball and the browser, ${files} of ${this.files.length} other files (services, further protocols, long tests), and the tests with the tag "long" in the others (${tests}). \`npm run test:long\` runs them.`,
+    writeRun(this.mode, records)
+  }
+}
+
+/** Shows the progress of `npm test`, and prints only failed files and the totals. */
+export class ShortReporter extends DefaultReporter {
+  constructor() {
+    super({ silent: 'passed-only' })
+  }
+
+  protected override printTestModule(module: TestModule): void {
+    if (module.state() === 'failed') super.printTestModule(module)
+  }
+
+  override onTestRunEnd(...results: Parameters<DefaultReporter['onTestRunEnd']>): void {
+    super.onTestRunEnd(...results)
+    this.log(
+      'These are the short tests. To run all tests of a lane, see "npm run test:lane" in CONTRIBUTING.md.',
     )
-  }
-
-  private getMedianSlowdown(): number {
-    const samples = [...this.slowdowns, ...Array.from({ length: 9 }, measureSlowdown)].sort((a, b) => a - b)
-    // On Windows, a sample may be shorter than one tick of the CPU clock.
-    return samples[samples.length >> 1] || 1
-  }
-
-  private recordOf(module: TestModule): FileRecord {
-    const file = pathOf(module)
-    const part = partOf(this.vitest)
-    const selection = part === undefined ? 'all' : testsIn(part, file)
-    const isSelected = ({ tags }: TestCase): boolean =>
-      selection === 'all' || tags.includes('long') === (selection === 'long')
-    const isSkipped = (test: TestCase): boolean => test.result().state === 'skipped'
-    const all = [...module.children.allTests()]
-    const selected = all.filter(isSelected)
-    // A suite that makes its tests from missing data has none.
-    const empty = [...module.children.allSuites()].filter(({ children }) => children.size === 0)
-    const failed = [
-      ...module.errors().map(({ message }) => message),
-      ...[...module.children.allTests('failed')].map(
-        (test) => `${test.fullName}: ${test.result().errors?.[0].message}`,
-      ),
-    ]
-    return {
-      file,
-      // If all tests are skipped, no hook runs.
-      seconds: module.meta().cpuSeconds ?? 0,
-      ran: selected.filter((test) => !isSkipped(test)).map(({ fullName }) => fullName),
-      skipped: [...selected.filter(isSkipped), ...empty].map(({ fullName }) => fullName),
-      failed: failed.map((text) => text.slice(0, 300)),
-      leftOut: all.length - selected.length,
-    }
   }
 }

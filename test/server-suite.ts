@@ -111,7 +111,7 @@ export function serverSuite<Options>(server: Server<Options>, tested: ServerUnde
     })
   })
 
-  describe(title, { tags: 'long' }, () => {
+  describe(title, () => {
     it('crash: the client sees its connection fail', async () => {
       const { history, violations } = await reference()
       expect(violations).toEqual([])

@@ -1,4 +1,3 @@
-// @module-tag long
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { root } from '../scripts/entries.mjs'

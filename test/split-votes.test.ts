@@ -1,4 +1,3 @@
-// @module-tag long
 import { expect, it } from 'vitest'
 import { constant, run, scenario, story } from 'seedbed'
 import { kv, raft, raftInvariants } from 'seedbed/protocols/raft'

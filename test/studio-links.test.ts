@@ -1,4 +1,3 @@
-// @module-tag long
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { afterAll, expect, it } from 'vitest'
 import { configure, run, type RunResult, type Scenario } from 'seedbed'

@@ -1,4 +1,3 @@
-// @module-tag long
 import { exec } from 'node:child_process'
 import { once } from 'node:events'
 import { expect, it } from 'vitest'

@@ -4,20 +4,22 @@ on:
   push:
     branches: [main]
   pull_request:
-  schedule:
-    - cron: '47 1 * * *'
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
-  stages:
+  lanes:
     runs-on: ubuntu-latest
     timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        lane: [core, command, services, outer]
     # The stages install Debian's packages as root. Tests of ended processes need an init process that reaps them.
     container:
       image: node:20-bookworm
@@ -29,7 +31,7 @@ jobs:
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: npm install --global npm@11
-      - run: .ci/run ${{ github.event_name == 'schedule' && 'full' || '' }}
+      - run: .ci/run ${{ matrix.lane }}
 
   readme:
     runs-on: ${{ matrix.os }}

@@ -1,4 +1,3 @@
-// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { type Plan, run } from 'seedbed'
 import { partingOfRuns } from 'seedbed/trace'

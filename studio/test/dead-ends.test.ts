@@ -103,7 +103,7 @@ it('goes back to the last event from which a way is found', async () => {
   expect(await wayBack([first], async () => undefined)).toBeUndefined()
 })
 
-it('the hint ends a partition and restarts crashed nodes', { tags: ['long'] }, async () => {
+it('the hint ends a partition and restarts crashed nodes', async () => {
   const moves: Move[] = [
     { kind: 'partition', groups: [['n1'], ['n2'], ['n3']] },
     { kind: 'crash', node: 'c1' },

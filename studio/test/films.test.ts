@@ -1,4 +1,3 @@
-// @module-tag long
 import { scenario } from 'seedbed'
 import { lesson } from 'seedbed/lab'
 import { expect, it } from 'vitest'

@@ -1,4 +1,3 @@
-// @module-tag long
 import { expect, it } from 'vitest'
 import { findHint } from '../engine/live/hint.js'
 import { shoot } from '../engine/live/shoot.js'

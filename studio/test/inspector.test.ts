@@ -1,4 +1,3 @@
-// @module-tag long
 import { readFileSync } from 'node:fs'
 import axe from 'axe-core'
 import type { Browser, Page } from 'playwright-core'

@@ -1,4 +1,3 @@
-// @module-tag long
 /** Tests of the common tasks in the studio, a lesson and a lab. All tests share one page. `SHOTS=FOLDER` saves screenshots. */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

@@ -1,4 +1,3 @@
-// @module-tag long
 import type { Browser, Page } from 'playwright-core'
 import { type Env, type Plan, run, type RunResult, scenario, constant } from 'seedbed'
 import { runReport, toSvg } from 'seedbed/report'

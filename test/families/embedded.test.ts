@@ -37,7 +37,6 @@ it('the ready invariants of Raft, Paxos and two-phase commit must catch more tha
 
 it.each(mutants.map((mutant) => [mutant.scenario, mutant.name, mutant] as const))(
   'the ready invariants catch a mutant alone and embedded: %s, %s',
-  { tags: 'long' },
   async (name, _mutant, mutant) => {
     const { alone, embedded } = buildTwins(name, mutant)
     const invariants = TWINS[name].checks.map((check) => check.name)
@@ -47,7 +46,7 @@ it.each(mutants.map((mutant) => [mutant.scenario, mutant.name, mutant] as const)
   },
 )
 
-it.each(names)('the correct protocol passes when it is embedded: %s', { tags: 'long' }, async (name) => {
+it.each(names)('the correct protocol passes when it is embedded: %s', async (name) => {
   const { failures, operations } = await campaign(buildTwins(name).embedded, { seeds: 10 })
   expect(failures).toEqual([])
   expect(operations.ok).toBeGreaterThan(300)

@@ -303,7 +303,7 @@ describe("a user's scenario of two-phase commit", () => {
   )
 })
 
-it.each([raft, multiPaxos])('the default state machine is kv (%#)', { tags: 'long' }, async (protocol) => {
+it.each([raft, multiPaxos])('the default state machine is kv (%#)', async (protocol) => {
   const runWith = (process: ProcessFactory) =>
     run(variant(raftKv, { server: process, checks: [linearizable(kvModel())] }), { seed: 1 })
   const { verdict, digest } = await runWith(protocol())

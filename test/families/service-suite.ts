@@ -15,7 +15,7 @@ const eventsOfRunningNodes = ['timeout', 'wake', 'invoke', 'complete', 'write', 
 /** Tests that a service does not continue after an `await` if its node has crashed meanwhile. */
 export function serviceSuite({ scenario, seeds = [0, 1, 2, 3, 4] }: ServicesUnderTest): void {
   describe(`a service in the scenario ${scenario.name}`, { timeout: 600_000 }, () => {
-    it('does not resume after an await if its node has crashed', { tags: 'long' }, async () => {
+    it('does not resume after an await if its node has crashed', async () => {
       const whileDown: object[] = []
       let crashesWhileWaiting = 0
       for (const seed of seeds) {

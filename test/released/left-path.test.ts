@@ -34,7 +34,7 @@ it.each([
     expect(JSON.parse(readFileSync(join(folder, 'old.nearby.json'), 'utf8')).writtenBy).toBe(version())
 })
 
-it('--json has an object for Ctrl-C at each stage of that search', { tags: 'long' }, async () => {
+it('--json has an object for Ctrl-C at each stage of that search', async () => {
   const { folder } = leavingItsPath()
   const interim: unknown[] = []
   forwardKnown(({ text, exit }) => interim.push([exit, text && JSON.parse(text)]))
@@ -55,7 +55,6 @@ it('--json has an object for Ctrl-C at each stage of that search', { tags: 'long
 // 22554bad wrote these files. Today, Multi-Paxos takes a snapshot after each change of its members.
 it.for(['new-acceptors-unasked', 'proposes-beyond-window'])(
   'a plan near the released failure of %s violates its check',
-  { tags: 'long' },
   async (name) => {
     const failure = read(`left-path/${name}.json`)
     const scenario = scenarios.find((one) => one.name === failure.scenario)!

@@ -99,18 +99,14 @@ it('does not take the leaders of two clusters for rivals', async () => {
 it.each([
   ['with', undefined],
   ['without', () => ({})],
-])(
-  'takeovers leads a read through the library to an old leader %s a role',
-  { tags: ['long'] },
-  async (_, view) => {
-    const parts = { faults: nemesis({ only: ['partition'] }), checks: [linearizable(kv())] }
-    const { failed } = await campaign(withLibrary(startLibrary, parts, view), {
-      seeds: 10,
-      strategy: 'takeovers',
-    })
-    expect(failed).toBeGreaterThanOrEqual(8)
-  },
-)
+])('takeovers leads a read through the library to an old leader %s a role', async (_, view) => {
+  const parts = { faults: nemesis({ only: ['partition'] }), checks: [linearizable(kv())] }
+  const { failed } = await campaign(withLibrary(startLibrary, parts, view), {
+    seeds: 10,
+    strategy: 'takeovers',
+  })
+  expect(failed).toBeGreaterThanOrEqual(8)
+})
 
 it('takeovers still cuts off a coordinator, whose participants talk only to it', async () => {
   const participants = cluster(({ onCall }) => onCall(() => null))

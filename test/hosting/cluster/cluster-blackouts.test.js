@@ -1,4 +1,3 @@
-// @module-tag long
 import { appendFileSync, closeSync, existsSync, fsyncSync, openSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { defaultFaultModel } from 'seedbed/faults'

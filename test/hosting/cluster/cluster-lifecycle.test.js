@@ -1,4 +1,3 @@
-// @module-tag long
 import { at, callers, ensure, nemesis, settles } from 'seedbed'
 import { agreeOnMembers, reachesAll } from 'seedbed/check'
 import { cluster, deployment, memberClient, scaling } from 'seedbed/node'

@@ -1,4 +1,3 @@
-// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { callers, ensure, nemesis, run, scenario, story, typed } from 'seedbed'
 import { cluster, type ClusterMember, memberClient } from 'seedbed/node'

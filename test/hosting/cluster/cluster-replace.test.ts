@@ -80,7 +80,7 @@ describe('the cluster option "replace"', () => {
     expect(await notesOf(servers)).toEqual([[1, 1]])
   })
 
-  it('fails a campaign if a shared module carries data between members', { tags: ['long'] }, async () => {
+  it('fails a campaign if a shared module carries data between members', async () => {
     const servers = cluster(
       async ({ loadModule, note }) => note('id', (await loadModule('counter')).next()),
       {

@@ -1,4 +1,3 @@
-// @module-tag long
 import { EventEmitter } from 'node:events'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { at, ensure, nemesis, scenario, type ScenarioOptions, story } from 'seedbed'

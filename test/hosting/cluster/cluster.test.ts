@@ -109,26 +109,22 @@ describe('a cluster', () => {
     expect((await ran(servers, { checks })).verdict).toBe('pass')
   })
 
-  it(
-    'directs most reactive faults at the member whose view says it is the leader',
-    { tags: 'long' },
-    async () => {
-      const file = leaders(
-        { n4: 1 },
-        `net.createServer((s) => s.resume()).listen(1)
+  it('directs most reactive faults at the member whose view says it is the leader', async () => {
+    const file = leaders(
+      { n4: 1 },
+      `net.createServer((s) => s.resume()).listen(1)
       const socket = net.connect(1, NAME === 'n1' ? 'n2' : 'n1').on('error', () => {})
       setInterval(() => socket.write('x'), 100)`,
-      )
-      const five = of(cluster(file, { count: 5, view }), { faults: nemesis(), duration: 3000 })
-      const struck: string[] = []
-      for (let seed = 0; seed < 8; seed++)
-        for (const fault of (await run(five, { seed, strategy: 'reactive' })).plan.faults) {
-          const { node, from } = fault as { node?: string; from?: string[] }
-          struck.push(...(node ? [node] : from?.length === 1 ? from : []))
-        }
-      expect(struck.filter((id) => id === 'n4').length).toBeGreaterThan(struck.length / 2)
-    },
-  )
+    )
+    const five = of(cluster(file, { count: 5, view }), { faults: nemesis(), duration: 3000 })
+    const struck: string[] = []
+    for (let seed = 0; seed < 8; seed++)
+      for (const fault of (await run(five, { seed, strategy: 'reactive' })).plan.faults) {
+        const { node, from } = fault as { node?: string; from?: string[] }
+        struck.push(...(node ? [node] : from?.length === 1 ? from : []))
+      }
+    expect(struck.filter((id) => id === 'n4').length).toBeGreaterThan(struck.length / 2)
+  })
 
   it('groups the same error from different members under one failure cause', async () => {
     const causeAt = async (name: string, make: (file: string) => ScenarioOptions['servers']) => {
@@ -143,7 +139,7 @@ describe('a cluster', () => {
     expect((await causeAt('n2', cluster)).id).toContain('n* threw')
   })
 
-  it('passes the smoke test if one member serves a route', { tags: 'long' }, async () => {
+  it('passes the smoke test if one member serves a route', async () => {
     const file = program(
       `require('http').createServer((_, res) => res.writeHead(NAME === 'n1' ? 200 : 503).end()).listen(80)`,
     )
@@ -230,18 +226,14 @@ describe('the splitting of TCP writes into chunks', () => {
     )
   const careless = "socket.on('data', JSON.parse)"
 
-  it(
-    'is reported as the cause of a parse error, and shrinks to a single split',
-    { tags: 'long' },
-    async () => {
-      const result = await run(pair(careless), { seed: 0, trace: true })
-      expect((await causesIn(result, pair(careless)))[0].detail).toContain('splitWrites: false')
-      expect(decisiveLines(result).join('\n')).toMatch(/split write, \d+ of 15 bytes: \{/)
-      const { plan } = (await shrink(failureOf(result, 'members'), pair(careless)))!.failure
-      expect(plan.splits).toHaveLength(1)
-      expect(describePlan(plan)[0]).toMatch(/^split a TCP write from n\d to n\d/)
-    },
-  )
+  it('is reported as the cause of a parse error, and shrinks to a single split', async () => {
+    const result = await run(pair(careless), { seed: 0, trace: true })
+    expect((await causesIn(result, pair(careless)))[0].detail).toContain('splitWrites: false')
+    expect(decisiveLines(result).join('\n')).toMatch(/split write, \d+ of 15 bytes: \{/)
+    const { plan } = (await shrink(failureOf(result, 'members'), pair(careless)))!.failure
+    expect(plan.splits).toHaveLength(1)
+    expect(describePlan(plan)[0]).toMatch(/^split a TCP write from n\d to n\d/)
+  })
 
   it('can be disabled by the scenario or by the fault plan', async () => {
     const plan = { faults: [], operations: [] }
@@ -250,7 +242,7 @@ describe('the splitting of TCP writes into chunks', () => {
     expect((await run(pair(careless, { splitWrites: false }), { seed: 0, plan })).verdict).toBe('pass')
   })
 
-  it('is not reported as the cause of an unrelated failure', { tags: 'long' }, async () => {
+  it('is not reported as the cause of an unrelated failure', async () => {
     const other = pair("socket.resume().on('end', () => process.uptime() > 0.9 && fail())")
     const result = await run(other, { seed: 0, trace: true })
     expect((await causesIn(result, other))[0].detail).toBeUndefined()

@@ -1,4 +1,3 @@
-// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { callers, ensure, nemesis, recovers, run, scenario, variant } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'

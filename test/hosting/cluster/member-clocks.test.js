@@ -1,4 +1,3 @@
-// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { at, run, scenario } from 'seedbed'
 import { oneLeader } from 'seedbed/check'

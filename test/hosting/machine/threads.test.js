@@ -1,4 +1,3 @@
-// @module-tag long
 import crypto from 'node:crypto'
 import dns from 'node:dns/promises'
 import fs from 'node:fs'

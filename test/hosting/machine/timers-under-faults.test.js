@@ -1,4 +1,3 @@
-// @module-tag long
 import { fileURLToPath } from 'node:url'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'

@@ -1,4 +1,3 @@
-// @module-tag long
 import { webcrypto } from 'node:crypto'
 import { expect, it } from 'vitest'
 import { inProgram } from './stand-ins.lab.js'

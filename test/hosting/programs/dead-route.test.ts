@@ -1,4 +1,3 @@
-// @module-tag long
 import { expect, it } from 'vitest'
 import { at, callers, recovers, run, scenario } from 'seedbed'
 import { client, programs } from 'seedbed/node'

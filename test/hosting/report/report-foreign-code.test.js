@@ -11,7 +11,6 @@ import { buildFigure } from '../../../src/tools/report/figure/build-figure.js'
 import { ValueShortener } from '../../../src/tools/report/text/shorten.js'
 import { rowTexts } from '../../tools/report/table-text.js'
 
-const long = { tags: ['long'] }
 const network = { latency: constant(5) }
 const trace = (options) =>
   run(scenario({ name: 'foreign', network, duration: 500, ...options }), { seed: 1, trace: true })
@@ -22,7 +21,7 @@ const never = settles('done', ({ n1 }) => n1.view.isDone || 'not yet', { within:
 const loadHttp = ({ loadModule }) => loadModule(() => import('node:http'))
 const { parse, stringify } = JSON
 
-describe('numbered messages', long, () => {
+describe('numbered messages', () => {
   const NEXT = { 17: 18, 18: 5, 5: 6 }
   const LABELS = ['type 17(term 1)', 'type 18(term 1)', 'type 5(term 2)', 'type 6(term 2, reject)']
   const create = (type, from, to) => ({
@@ -132,7 +131,7 @@ describe('numbered messages', long, () => {
   })
 })
 
-describe('the figure of JSON over TCP', long, () => {
+describe('the figure of JSON over TCP', () => {
   /** n2 writes each list of messages at once, 100 ms after the one before. */
   const write = (writes, options) => {
     const start = async ({ id, loadModule }) => {
@@ -219,7 +218,7 @@ describe('the figure of JSON over TCP', long, () => {
   })
 })
 
-describe('a response that is written over time', long, () => {
+describe('a response that is written over time', () => {
   it.each([
     ['chunks', () => {}],
     ['a length', (response) => response.setHeader('content-length', 99)],
@@ -244,7 +243,7 @@ describe('a response that is written over time', long, () => {
   })
 })
 
-describe('the final state of a member', long, () => {
+describe('the final state of a member', () => {
   const finalStateAfter = async (ask) => {
     const start = async (member) => {
       const server = (await loadHttp(member)).createServer(({ url }, response) => {
@@ -282,7 +281,7 @@ describe('the final state of a member', long, () => {
   })
 })
 
-describe('the table', long, () => {
+describe('the table', () => {
   const ticking = cluster(
     ({ id, send, onMessage }) => {
       const state = { ticks: 0 }
@@ -326,7 +325,7 @@ describe('the table', long, () => {
   })
 })
 
-it('a step that sleeps has the line that calls the sleep function', long, async () => {
+it('a step that sleeps has the line that calls the sleep function', async () => {
   const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
   const lineOfCall = Number(/:(\d+):\d+\)?$/.exec(new Error().stack.split('\n')[1])[1]) + 3
   const start = async ({ store }) => {
@@ -339,7 +338,7 @@ it('a step that sleeps has the line that calls the sleep function', long, async 
   expect(findSourceLines(events, steps)(step).line).toBe(lineOfCall)
 })
 
-it('a violation of safety has no note on time limits', long, async () => {
+it('a violation of safety has no note on time limits', async () => {
   const start = ({ id, send, onMessage }) => {
     const state = { leads: id === 'n1', isDone: false }
     if (id === 'n1') setTimeout(() => send('n2', 'hello'), 50)
@@ -359,7 +358,7 @@ it('a violation of safety has no note on time limits', long, async () => {
   expect(await messageOf(never)).toContain('time limits count from there')
 })
 
-describe('the values in a row', long, () => {
+describe('the values in a row', () => {
   it('keep a differing flag inside an envelope rather than its id', () => {
     const reply = (id, granted) => ({ id, response: { granted, term: 2 } })
     const shortener = new ValueShortener([reply(645001, true), reply(645002, false)])

@@ -180,7 +180,7 @@ describe('the model checker explore()', () => {
 })
 
 describe('partial-order reduction', () => {
-  it('reaches all states with fewer transitions', { tags: 'long' }, () => {
+  it('reaches all states with fewer transitions', () => {
     let saved = 0
     for (let seed = 0; seed < 1500; seed++) {
       const model = randomRules(seed)

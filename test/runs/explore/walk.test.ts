@@ -1,4 +1,3 @@
-// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { buildModel, explore, shrinkPath, walk, type Explorable } from 'seedbed/explore'
 import { paxosSpec } from 'seedbed/protocols/paxos/specification'

@@ -66,7 +66,6 @@ describe('a client under faults', () => {
 
   it.each([raftKv, multiPaxosKv, paxosRegisters])(
     'causes no violation in the correct scenario $name',
-    { tags: 'long' },
     async (of) => {
       const faults = nemesis({ only: ['crash', 'pause', 'kill', 'partition'], nodes: ['client'] })
       const struck = new Set<string>()

@@ -97,16 +97,12 @@ describe('a live simulation', () => {
     expect(() => sim.crash('n1')).toThrow('closed')
   })
 
-  it.each([11, 23])(
-    'with the plan of seed %i, watches the run of that seed to its end',
-    { tags: ['long'] },
-    async (seed) => {
-      const sim = await createSim(raftKv, { seed, plan: true })
-      while (await sim.step(97));
-      const { digest } = await run(raftKv, { seed })
-      expect([sim.isOver, sim.digest, (await sim.end()).digest]).toEqual([true, digest, digest])
-    },
-  )
+  it.each([11, 23])('with the plan of seed %i, watches the run of that seed to its end', async (seed) => {
+    const sim = await createSim(raftKv, { seed, plan: true })
+    while (await sim.step(97));
+    const { digest } = await run(raftKv, { seed })
+    expect([sim.isOver, sim.digest, (await sim.end()).digest]).toEqual([true, digest, digest])
+  })
 
   it('sends requests beside those of the plan', async () => {
     const sim = await createSim(raftKv, { seed: 4, plan: true })

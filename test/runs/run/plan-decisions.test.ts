@@ -1,4 +1,3 @@
-// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { run, type Plan, type RunResult, type Scenario } from 'seedbed'
 import type { Schedule } from 'seedbed/network'

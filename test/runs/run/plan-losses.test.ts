@@ -71,7 +71,7 @@ describe('a message event in a trace has the index that plan.losses uses', () =>
   const traced = async (of: Scenario, options: Parameters<typeof run>[1]) =>
     run(of, { ...options, trace: true, outsideModel: true })
 
-  it.each([raftKv, sagaOrders, small])('in the scenario $name', { tags: 'long' }, async (of) => {
+  it.each([raftKv, sagaOrders, small])('in the scenario $name', async (of) => {
     for (const seed of [1, 2]) {
       const { plan, trace } = await traced(of, { seed })
       const messages = [...trace!].filter(({ n, at }) => n !== undefined && at < 1_000)

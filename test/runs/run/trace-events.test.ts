@@ -1,4 +1,3 @@
-// @module-tag long
 import fc from 'fast-check'
 import { expect, expectTypeOf, it } from 'vitest'
 import { run, story, variant } from 'seedbed'

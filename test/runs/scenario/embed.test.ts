@@ -207,7 +207,7 @@ describe('a process that embeds a protocol', () => {
 })
 
 describe('combinations', () => {
-  it('groups are independent, may overlap, and answer nodes outside them', { tags: 'long' }, async () => {
+  it('groups are independent, may overlap, and answer nodes outside them', async () => {
     const members = { even: THREE, odd: ['n3', 'n4', 'n5'] }
     const shards = embed('shard', { server: raft({ stateMachine: kv }), client: raftClient(), members })
     const process = shards.into((_env, { even, odd }) => ({
@@ -221,7 +221,7 @@ describe('combinations', () => {
     await expectToPass(relayed(undefined, checks, { servers: { count: 5, process }, faults: nemesis() }), 10)
   })
 
-  it('two protocols run in one process', { tags: 'long' }, async () => {
+  it('two protocols run in one process', async () => {
     class Both {
       constructor(
         _env: Env,
@@ -238,7 +238,7 @@ describe('combinations', () => {
     await expectToPass(relayed(log.into(paxos.into(Both)), checks, { faults: nemesis() }), 10)
   })
 
-  it('an embedded protocol may embed another, whose mutant is caught', { tags: 'long' }, async () => {
+  it('an embedded protocol may embed another, whose mutant is caught', async () => {
     class Reckless extends Raft {
       protected override upToDate() {
         return true
@@ -254,7 +254,7 @@ describe('combinations', () => {
     expect(violations[0].check).toMatch(/-in-raft-in-store$/)
   })
 
-  it('a protocol may use env.call, and its checks see the replies', { tags: 'long' }, async () => {
+  it('a protocol may use env.call, and its checks see the replies', async () => {
     const store = embed('store', { server: quorumStore({ n: 3, r: 2, w: 2 }), client: quorumClient() })
     const seesReply = sometimes('a reply', () => ({
       received: ({ kind }) => kind === 'reply',
@@ -345,7 +345,7 @@ describe('a bug in the embedded protocol', () => {
     faults: nemesis(),
   })
 
-  it('is found, shrunk, replayed and drawn without the envelope', { tags: 'long' }, async () => {
+  it('is found, shrunk, replayed and drawn without the envelope', async () => {
     const wrong = variant(correct, { server: paxosRegisters.with(HidesAccepted) })
     const [found] = (await campaign(wrong, { seeds: 100, bail: true })).failures
     const { failure } = (await shrink(await recordFailure(wrong, { seed: found.seed }), wrong))!
@@ -378,7 +378,7 @@ describe('a bug in the embedded protocol', () => {
     expect(violations[0].check).toBe('linearizable-in-raft')
   })
 
-  it('is absent from the correct one, whose campaign has no warnings', { tags: 'long' }, async () => {
+  it('is absent from the correct one, whose campaign has no warnings', async () => {
     expect(await judgeCampaign(correct, { seeds: 30 })).toMatchObject({ verdict: 'pass', warnings: [] })
   })
 })

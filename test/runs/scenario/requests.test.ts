@@ -10,7 +10,7 @@ it('workloadOf numbers the requests of a client consecutively, including recover
   expect(() => workloadOf(() => 1, { requests: -1 })).toThrow('workloadOf.requests')
 })
 
-describe('operations and faults that the user has excluded', { tags: 'long' }, () => {
+describe('operations and faults that the user has excluded', () => {
   const NONE = { get: 0, put: 0, append: 0, cas: 0, delete: 0 }
   /** Fails at its end, and records the operations that its server gets. */
   const createFailing = (workload: Workload, served = new Set<string>()) =>

@@ -1,4 +1,3 @@
-// @module-tag long
 import { beforeEach, describe, expect, it } from 'vitest'
 import { at, callers, type Check, ensure, type Env, scenario, story } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'

@@ -1,4 +1,3 @@
-// @module-tag long
 import { beforeAll, describe, expect, it } from 'vitest'
 import { at, callers, constant, type Env, type Fault, run, scenario, workloadOf } from 'seedbed'
 import { kv, raft, raftClient } from 'seedbed/protocols/raft'

@@ -1,4 +1,3 @@
-// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { callers, Durable, ensure, nemesis, recovers, run, scenario, services } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'

@@ -1,4 +1,3 @@
-// @module-tag long
 import { expect, it } from 'vitest'
 import { callers, ensure, InputError, invariant, run, scenario, services } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'

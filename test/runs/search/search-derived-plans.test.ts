@@ -1,4 +1,3 @@
-// @module-tag long
 // A changed plan is one that the scenario could have drawn: each client keeps the order of its requests, and fixed settings stay.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'

@@ -1,4 +1,3 @@
-// @module-tag long
 import * as fc from 'fast-check'
 import assert from 'node:assert'
 import { inspect } from 'node:util'

@@ -1,4 +1,3 @@
-// @module-tag long
 // Each gap has a test that leaves it, and a similar one that passes.
 import * as fc from 'fast-check'
 import { beforeEach, describe, expect, it } from 'vitest'

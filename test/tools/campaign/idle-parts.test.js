@@ -1,4 +1,3 @@
-// @module-tag long
 // A check, a fault or an option that did nothing is a gap. Each case has a similar one without a gap.
 import * as fc from 'fast-check'
 import { beforeEach, describe, expect, it, vi } from 'vitest'

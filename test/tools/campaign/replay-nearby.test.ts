@@ -1,4 +1,3 @@
-// @module-tag long
 import { expect, it } from 'vitest'
 import { at, ensure, type Env, scenario } from 'seedbed'
 import { replayNearby } from 'seedbed/campaign'

@@ -1,4 +1,3 @@
-// @module-tag long
 import { expect, it } from 'vitest'
 import { type Env, ensure, nemesis, type Scenario, scenario } from 'seedbed'
 import { CampaignSeeds } from '../../../src/tools/campaign/campaign-seeds.js'

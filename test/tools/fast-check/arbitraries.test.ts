@@ -11,7 +11,7 @@ const parts = raftKv.options(configure(raftKv, {}))
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5', 'c1', 'c2', 'c3', 'c4']
 
 describe('fault plans generated with fast-check', () => {
-  it('are valid and within the fault model, even after shrinking', { tags: 'long' }, () => {
+  it('are valid and within the fault model, even after shrinking', () => {
     for (const arbitrary of [planFor(raftKv), runOf(raftKv), workloadFor(raftKv)]) {
       const trials = fc.sample(arbitrary, { numRuns: 20, seed: 5 })
       let steps = 0

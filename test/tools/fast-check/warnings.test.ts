@@ -1,4 +1,3 @@
-// @module-tag long
 import fc from 'fast-check'
 import { afterEach, expect, it, vi } from 'vitest'
 import { type Check, ensure, type Env, nemesis, run, scenario, sometimes } from 'seedbed'

@@ -1,4 +1,3 @@
-// @module-tag long
 import type { Env, MessageView, ProcessFactory } from 'seedbed'
 import { judge, propertiesOf, type Lab, type Part } from 'seedbed/lab'
 import { expect, it } from 'vitest'
@@ -163,7 +162,7 @@ it.each([
 
 const labs = [deliver, breaker, broadcast, backup, paxos, elections, log, store, snapshots, commit, shards]
 
-it.each(labs)('the lab $name accepts a solution that works in batches', { tags: 'long' }, async (lab) => {
+it.each(labs)('the lab $name accepts a solution that works in batches', async (lab) => {
   const { solution } = await lab.staff!()
   expect(await lostBy(inBatches(20)(solution as never), lab, 8)).toEqual([])
 })
@@ -212,7 +211,6 @@ it.each(labs)('the lab $name fails solutions that treat a late duplicate as new'
 
 it.each(labs)(
   'each faulty sample solution of the lab $name fails all the properties listed for it',
-  { tags: 'long' },
   async (lab) => {
     const { mistakes } = await lab.staff!()
     const kept: string[] = []

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { neverFinish } from './fixtures/never-finish.js'
 import { judgeMistake } from './lost-property.js'
 
-describe.each(Object.entries(neverFinish))('the lab %s', { tags: 'long' }, (name, solutions) => {
+describe.each(Object.entries(neverFinish))('the lab %s', (name, solutions) => {
   it.each(Object.entries(solutions))(
     'deducts points from a solution that %s',
     async (what, { loses, server }) => {

@@ -24,7 +24,7 @@ async function judged(name: string, shortcut: Shortcut, loses: string, explain: 
   })
 }
 
-describe.each(Object.entries(shortcuts))('the lab %s', { tags: 'long' }, (name, all) => {
+describe.each(Object.entries(shortcuts))('the lab %s', (name, all) => {
   it.each(Object.entries(all))('deducts points from a solution that %s', async (_what, [shortcut, loses]) => {
     expect((await judged(name, shortcut, loses, false)).verdict).not.toBe('pass')
   })
@@ -45,7 +45,6 @@ it.each([
   ['shards', 'contents', misnamesInMessages('handover', 'contents'), 'hands a shard over'],
 ])(
   'the feedback of the lab %s names the field "%s" if a solution omits or misspells it',
-  { tags: 'long' },
   async (name, field, shortcut, loses) => {
     const { message, property } = await judged(name, shortcut, loses, true)
     expect(message).toContain(`field "${field}"`)

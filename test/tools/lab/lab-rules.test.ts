@@ -62,7 +62,7 @@ describe.each(course)('the lab %s', async (name) => {
     expect(blocks.flatMap((block) => block.split('\n')).filter((line) => line.length > 60)).toEqual([])
   })
 
-  it('deducts points from each sample solution that breaks a rule', { tags: 'long' }, async () => {
+  it('deducts points from each sample solution that breaks a rule', async () => {
     const missed: string[] = []
     for (const [what, loses, change] of listed.filter((one) => typeof one !== 'string')) {
       const { verdict, message = '' } = await judgeMistake(lab, what, loses, change(solution as never))
@@ -74,7 +74,7 @@ describe.each(course)('the lab %s', async (name) => {
 
   const solutions = Object.entries(unusual[name])
 
-  it.each(solutions)('accepts a solution that %s', { tags: 'long' }, async (style, server) => {
+  it.each(solutions)('accepts a solution that %s', async (style, server) => {
     // The last property takes most of the time, so only the first solution gets it.
     for (const property of style === solutions[0][0] ? properties : properties.slice(0, -1)) {
       const { verdict, message } = await judge(withOneSeed(property), server, { explain: false })

@@ -1,4 +1,3 @@
-// @module-tag long
 import { compileFunction } from 'node:vm'
 import type { Env, Process } from 'seedbed'
 import { conversation, judge } from 'seedbed/lab'

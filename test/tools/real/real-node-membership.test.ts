@@ -1,4 +1,3 @@
-// @module-tag long
 // Follows the section "Add, replace and remove a server" of the guide, with real processes under load. REAL_MB=20 stores more.
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'

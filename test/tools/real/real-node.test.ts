@@ -187,7 +187,7 @@ describe('the disk of a real node', () => {
     await expect(start('a', echo)).rejects.toThrow('is used by the process 1 on')
   })
 
-  it('takes over a lock that is not renewed for 5 s, and renews its own', { tags: 'long' }, async () => {
+  it('takes over a lock that is not renewed for 5 s, and renews its own', async () => {
     const { start, root, logs } = await localNodes()
     fs.mkdirSync(join(root, 'a'))
     fs.writeFileSync(join(root, 'a/lock-1-1-0-elsewhere@other'), '7')

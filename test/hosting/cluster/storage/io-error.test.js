@@ -1,4 +1,3 @@
-// @module-tag long
 import fs from 'node:fs'
 import { at, callers, DiskError, Durable, kvWorkload, linearizable, nemesis, run, services } from 'seedbed'
 import { kv } from 'seedbed/check'

@@ -1,4 +1,3 @@
-// @module-tag long
 import fs from 'node:fs'
 import { expect, it } from 'vitest'
 import { at, eventually, run, scenario } from 'seedbed'

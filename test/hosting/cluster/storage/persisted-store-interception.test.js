@@ -1,4 +1,3 @@
-// @module-tag long
 import { promisify } from 'node:util'
 import { describe, expect, it } from 'vitest'
 import { at, ensure, run } from 'seedbed'

@@ -1,4 +1,3 @@
-// @module-tag long
 import fs from 'node:fs'
 import { dirname } from 'node:path'
 import { tmpdir } from 'node:os'

@@ -236,7 +236,7 @@ describe('isolation of explored states', () => {
   })
 })
 
-describe('code that an exploration cannot follow', { tags: 'long' }, () => {
+describe('code that an exploration cannot follow', () => {
   const swallow = (call: () => unknown): void => {
     try {
       call()
@@ -321,7 +321,7 @@ describe('code that an exploration cannot follow', { tags: 'long' }, () => {
   })
 })
 
-describe('state outside of enumerable fields and entries', { tags: 'long' }, () => {
+describe('state outside of enumerable fields and entries', () => {
   /** Explores three ticks that each call `count`, and returns the verdict on "the third has not happened". */
   const countTo3 = <S>(create: () => S, count: (state: S) => number, symmetry = false) => {
     class Ticking {

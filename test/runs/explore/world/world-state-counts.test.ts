@@ -1,4 +1,3 @@
-// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { buildModel, explore } from 'seedbed/explore'
 import { explorables } from 'seedbed/scenarios'

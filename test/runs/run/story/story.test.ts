@@ -536,21 +536,17 @@ describe('a scripted test with handOver, which continues with random faults and 
     { handOver: 1500 },
   )
 
-  it(
-    'finishes its script before the generated plan begins, and replays with every strategy',
-    { tags: 'long' },
-    async () => {
-      for (let seed = 15; seed < 35; seed++) {
-        const { plan, digest, history, verdict } = await run(deep, { seed })
-        const alone = await run(deep, { seed, plan: { faults: [], operations: [] } })
-        expect([verdict, history[0]]).toEqual(['pass', alone.history[0]])
-        expect(Math.min(...[...plan.faults, ...plan.operations].map((one) => one.at))).toBeGreaterThan(
-          history[0].completed!,
-        )
-        expect((await run(deep, { seed, plan: JSON.parse(JSON.stringify(plan)) })).digest).toBe(digest)
-      }
-    },
-  )
+  it('finishes its script before the generated plan begins, and replays with every strategy', async () => {
+    for (let seed = 15; seed < 35; seed++) {
+      const { plan, digest, history, verdict } = await run(deep, { seed })
+      const alone = await run(deep, { seed, plan: { faults: [], operations: [] } })
+      expect([verdict, history[0]]).toEqual(['pass', alone.history[0]])
+      expect(Math.min(...[...plan.faults, ...plan.operations].map((one) => one.at))).toBeGreaterThan(
+        history[0].completed!,
+      )
+      expect((await run(deep, { seed, plan: JSON.parse(JSON.stringify(plan)) })).digest).toBe(digest)
+    }
+  })
 
   it('has failures that shrink and replay', async () => {
     const mutant = mutants.find(({ name }) => name === 'applies-retries-again')!

@@ -121,7 +121,7 @@ describe('the search strategy `probing`', () => {
     )
   })
 
-  it('finds a lease that a restart shortens, and accepts its repair', { tags: 'long' }, async () => {
+  it('finds a lease that a restart shortens, and accepts its repair', async () => {
     const { failures } = await campaign(promise, { seeds: 1_000, strategy, bail: true })
     expect(failures[0].violations[0].check).toBe('linearizable')
     expect((await campaign(promise, { seeds: 200, strategy, parameters: { fixed: true } })).passed).toBe(200)

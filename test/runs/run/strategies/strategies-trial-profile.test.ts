@@ -124,7 +124,7 @@ it('a fault with a type affects only the messages of that type', async () => {
   expect([await outcomes('call write'), await outcomes('call other')]).toEqual(['info', 'ok'])
 })
 
-it('the strategy `guided` repeats no run, even if few faults can be mutated', { tags: 'long' }, async () => {
+it('the strategy `guided` repeats no run, even if few faults can be mutated', async () => {
   const digestsOf = async (strategy: string) => {
     const runSeed = seedRunner(stores({ faults: nemesis({ only: ['loss'] }), duration: 200 }), { strategy })
     const digests = new Set<string>()

@@ -1,4 +1,3 @@
-// @module-tag long
 import { expect, it } from 'vitest'
 import { at, callers, type Env, ensure, nemesis, run, scenario, type Scenario, services } from 'seedbed'
 import { recordedOnce } from 'seedbed/check'

@@ -1,4 +1,3 @@
-// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { type Env, invariant, nemesis, type Plan, run, scenario } from 'seedbed'
 import { failureOf, replay } from 'seedbed/search'

@@ -1,4 +1,3 @@
-// @module-tag long
 import { setTimeout as sleepForReal } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import register from '../../../../examples/register.js'

@@ -65,17 +65,13 @@ describe('shrinking with worker threads', () => {
     },
   )
 
-  it(
-    'gives the same result as one thread for a plan with many faults',
-    { tags: ['long'], timeout: 600_000 },
-    async () => {
-      const failure = await firstFailure(elections, (seed) => ({ plan: densePlan(seed) }), DURATION / 2)
-      const alone = await shrink(failure, elections)
-      const others = new FakeThreads(2, elections)
-      expect(await shrink(failure, elections, { others })).toEqual(alone)
-      expect(others.tasks).not.toEqual([])
-    },
-  )
+  it('gives the same result as one thread for a plan with many faults', { timeout: 600_000 }, async () => {
+    const failure = await firstFailure(elections, (seed) => ({ plan: densePlan(seed) }), DURATION / 2)
+    const alone = await shrink(failure, elections)
+    const others = new FakeThreads(2, elections)
+    expect(await shrink(failure, elections, { others })).toEqual(alone)
+    expect(others.tasks).not.toEqual([])
+  })
 
   it('continues on the main thread if a worker fails', async () => {
     const others = { hasIdle: () => true, run: () => Promise.reject(new Error('the thread has ended')) }

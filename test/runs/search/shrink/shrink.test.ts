@@ -119,7 +119,7 @@ describe('shrink()', () => {
     expect(result.violations[0].check).toBe('never-less')
   })
 
-  it('builds few further candidates once its run budget is exhausted', { tags: 'long' }, async () => {
+  it('builds few further candidates once its run budget is exhausted', async () => {
     const [of, mutant] = known('votes-for-any-log')
     const failing = await found(of, mutant, 0)
     const spelled = vi.spyOn(JSON, 'stringify')
@@ -171,16 +171,12 @@ describe('shrink()', () => {
   })
 })
 
-it(
-  'the shrunk plan of a mutant passes with the correct protocol, even if a smaller plan would fail for the mutant',
-  { tags: 'long' },
-  async () => {
-    const [of, mutant] = known('phi-never-starts')
-    const { seed, parameters, plan } = (await shrink(await found(of, mutant, 5), of, { mutant }))!.failure
-    expect(plan.faults.length + plan.operations.length).toBeLessThan(6)
-    expect((await run(of, { seed, parameters, plan, outsideModel: true })).verdict).toBe('pass')
-  },
-)
+it('the shrunk plan of a mutant passes with the correct protocol, even if a smaller plan would fail for the mutant', async () => {
+  const [of, mutant] = known('phi-never-starts')
+  const { seed, parameters, plan } = (await shrink(await found(of, mutant, 5), of, { mutant }))!.failure
+  expect(plan.faults.length + plan.operations.length).toBeLessThan(6)
+  expect((await run(of, { seed, parameters, plan, outsideModel: true })).verdict).toBe('pass')
+})
 
 /** Cannot bear to be restarted, each server in its own words. */
 class Fussy implements Process<string> {

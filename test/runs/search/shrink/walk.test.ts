@@ -1,4 +1,3 @@
-// @module-tag long
 import { beforeAll, describe, expect, it } from 'vitest'
 import {
   configure,

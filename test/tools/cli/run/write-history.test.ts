@@ -18,7 +18,6 @@ async function verdictOf(result: RunResult, name: string, model: string): Promis
 
 it.each(['edn', 'json', 'jsonl'])(
   'a key-value history exported as .%s gets the same verdict from seedbed check as its run',
-  { tags: 'long' },
   async (ending) => {
     const mutant = mutants.find(({ name }) => name === 'applies-retries-again')
     expect(await verdictOf(await run(raftKv, { seed: 1 }), `ok.${ending}`, 'kv')).toBe('ok')

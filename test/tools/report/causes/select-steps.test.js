@@ -29,7 +29,7 @@ function gapsIn(result) {
 }
 
 // All of them take four minutes, so only the nightly workflow sets MUTANTS=all.
-describe('the failure reports of mutants', { tags: ['long'] }, () => {
+describe('the failure reports of mutants', () => {
   it.each([...new Set(mutants.map(({ family }) => family))])(
     'of %s show the sending step or the send time of each received message',
     async (family) => {
@@ -119,23 +119,19 @@ it('the report of a long run includes each response that made up the decisive qu
   ])
 })
 
-it(
-  'the report of an unshrunk stale read shows the election of its server, and the crash before each restart',
-  { tags: 'long' },
-  async () => {
-    const mutant = mutants.find(({ family, name }) => family === 'raft' && name === 'reads-from-memory')
-    const where = scenarios.find(({ name }) => name === mutant.scenario)
-    const result = await run(where, { seed: 0, mutant, trace: true, quiet: true })
-    expect(result.plan.faults.length).toBeGreaterThan(20)
-    const { shown, past } = explainRun(result)
-    const own = (node) => shown.filter(({ event }) => event.node === node)
-    const { node, at } = past.ends.at(-1).received.sender.event
-    const roles = own(node).flatMap(({ event, changes }) => (event.at <= at ? changes : []))
-    expect(roles.findLast(({ path }) => path === 'role')).toMatchObject({ from: 'candidate', to: 'leader' })
-    const restarts = shown.filter(({ event }) => event.kind === 'start')
-    expect(restarts.length).toBeGreaterThan(0)
-    expect(restarts.filter(({ previous }) => !shown.includes(previous)).map(({ event }) => event.at)).toEqual(
-      [],
-    )
-  },
-)
+it('the report of an unshrunk stale read shows the election of its server, and the crash before each restart', async () => {
+  const mutant = mutants.find(({ family, name }) => family === 'raft' && name === 'reads-from-memory')
+  const where = scenarios.find(({ name }) => name === mutant.scenario)
+  const result = await run(where, { seed: 0, mutant, trace: true, quiet: true })
+  expect(result.plan.faults.length).toBeGreaterThan(20)
+  const { shown, past } = explainRun(result)
+  const own = (node) => shown.filter(({ event }) => event.node === node)
+  const { node, at } = past.ends.at(-1).received.sender.event
+  const roles = own(node).flatMap(({ event, changes }) => (event.at <= at ? changes : []))
+  expect(roles.findLast(({ path }) => path === 'role')).toMatchObject({ from: 'candidate', to: 'leader' })
+  const restarts = shown.filter(({ event }) => event.kind === 'start')
+  expect(restarts.length).toBeGreaterThan(0)
+  expect(restarts.filter(({ previous }) => !shown.includes(previous)).map(({ event }) => event.at)).toEqual(
+    [],
+  )
+})

@@ -111,42 +111,38 @@ describe('the figure of a generated run', () => {
     lastTerm: fc.constantFrom(2, 4, Infinity),
   })
 
-  it(
-    'has only real messages with their ends and fates, in the order of their events',
-    { tags: ['long'] },
-    async () => {
-      let [arrows, losses, failures] = [0, 0, 0]
-      const property = fc.asyncProperty(shape, fc.nat(), options, async (parts, seed, chosen) => {
-        const result = await traced(elections(parts), seed)
-        const figure = buildFigure(result, chosen.most === Infinity ? { ...chosen, to: 200 } : chosen)
-        expect(findUntruths(figure, result.trace)).toEqual([])
-        const drawn = splitDelayedArrows(figure)
-        const { places, routes, labels, times, notes } = layOut(drawn)
-        const byEvent = [...places].sort(([a], [b]) => a.event.id - b.event.id).map(([, { y }]) => y)
-        expect(byEvent).toEqual(byEvent.toSorted((a, b) => a - b))
-        expect([...routes.values()].filter(([[, y1], [, y2]]) => y2 < y1)).toEqual([])
-        const touches = ({ line }, i) =>
-          labels.slice(0, i).some((other) => isWithin(line, other.line, LINE_HEIGHT - 0.1))
-        expect(labels.filter(touches)).toEqual([])
-        const lines = [...routes.values()]
-        const isCrossed = ({ line, text }) =>
-          !/^\[\d+\]$/.test(text) && lines.some((one) => isWithin(line, one, 8))
-        expect(labels.filter(isCrossed)).toEqual([])
-        expect(notes.filter((note) => drawn.arrows.every(({ text }) => text !== note))).toEqual([])
-        const readTime = (y) => times.reduce((a, b) => (Math.abs(b.y - y) < Math.abs(a.y - y) ? b : a)).at
-        const arrivals = figure.arrows.flatMap(({ end, isLost }) => (end && !isLost ? end : []))
-        expect(arrivals.map((row) => readTime(places.get(row).y))).toEqual(
-          arrivals.map(({ event }) => Math.round(event.at)),
-        )
-        expect(times.filter(({ y }, i) => i > 0 && y - times[i - 1].y < 15)).toEqual([])
-        arrows += figure.arrows.length
-        losses += figure.arrows.filter(({ isLost }) => isLost).length
-        failures += Number(result.verdict === 'fail')
-      })
-      await fc.assert(property, { seed: 153, numRuns: Number(process.env.FIGURE_CASES ?? 30) })
-      expect(Math.min(arrows / 100, losses, failures)).toBeGreaterThan(2)
-    },
-  )
+  it('has only real messages with their ends and fates, in the order of their events', async () => {
+    let [arrows, losses, failures] = [0, 0, 0]
+    const property = fc.asyncProperty(shape, fc.nat(), options, async (parts, seed, chosen) => {
+      const result = await traced(elections(parts), seed)
+      const figure = buildFigure(result, chosen.most === Infinity ? { ...chosen, to: 200 } : chosen)
+      expect(findUntruths(figure, result.trace)).toEqual([])
+      const drawn = splitDelayedArrows(figure)
+      const { places, routes, labels, times, notes } = layOut(drawn)
+      const byEvent = [...places].sort(([a], [b]) => a.event.id - b.event.id).map(([, { y }]) => y)
+      expect(byEvent).toEqual(byEvent.toSorted((a, b) => a - b))
+      expect([...routes.values()].filter(([[, y1], [, y2]]) => y2 < y1)).toEqual([])
+      const touches = ({ line }, i) =>
+        labels.slice(0, i).some((other) => isWithin(line, other.line, LINE_HEIGHT - 0.1))
+      expect(labels.filter(touches)).toEqual([])
+      const lines = [...routes.values()]
+      const isCrossed = ({ line, text }) =>
+        !/^\[\d+\]$/.test(text) && lines.some((one) => isWithin(line, one, 8))
+      expect(labels.filter(isCrossed)).toEqual([])
+      expect(notes.filter((note) => drawn.arrows.every(({ text }) => text !== note))).toEqual([])
+      const readTime = (y) => times.reduce((a, b) => (Math.abs(b.y - y) < Math.abs(a.y - y) ? b : a)).at
+      const arrivals = figure.arrows.flatMap(({ end, isLost }) => (end && !isLost ? end : []))
+      expect(arrivals.map((row) => readTime(places.get(row).y))).toEqual(
+        arrivals.map(({ event }) => Math.round(event.at)),
+      )
+      expect(times.filter(({ y }, i) => i > 0 && y - times[i - 1].y < 15)).toEqual([])
+      arrows += figure.arrows.length
+      losses += figure.arrows.filter(({ isLost }) => isLost).length
+      failures += Number(result.verdict === 'fail')
+    })
+    await fc.assert(property, { seed: 153, numRuns: Number(process.env.FIGURE_CASES ?? 30) })
+    expect(Math.min(arrows / 100, losses, failures)).toBeGreaterThan(2)
+  })
 
   it('is caught by this judge if an arrow has another fate or end', async () => {
     const result = await traced(elections({ faults: quiet }))

@@ -138,18 +138,14 @@ it.each<[Scenario, string[]]>([
 it.each([
   ['two-phase-commit', /^(?:committed|aborted)$/],
   ['paxos-registers', /^chosen/],
-])(
-  'the figure of %s draws a round until it has ended at all its nodes',
-  { tags: ['long'] },
-  async (name, end) => {
-    const subject = scenarios.find((one) => one.name === name)!
-    const { rows } = buildFigure(await run(subject, { seed: 1, trace: true }), {})
-    const findNodes = (pattern: RegExp) =>
-      new Set(rows.flatMap(({ node, lines }) => (lines.some(({ text }) => pattern.test(text)) ? node : [])))
-    expect(findNodes(end).size).toBeGreaterThan(1)
-    expect([...findNodes(/^(?:prepared|phase 2)/)].filter((node) => !findNodes(end).has(node))).toEqual([])
-  },
-)
+])('the figure of %s draws a round until it has ended at all its nodes', async (name, end) => {
+  const subject = scenarios.find((one) => one.name === name)!
+  const { rows } = buildFigure(await run(subject, { seed: 1, trace: true }), {})
+  const findNodes = (pattern: RegExp) =>
+    new Set(rows.flatMap(({ node, lines }) => (lines.some(({ text }) => pattern.test(text)) ? node : [])))
+  expect(findNodes(end).size).toBeGreaterThan(1)
+  expect([...findNodes(/^(?:prepared|phase 2)/)].filter((node) => !findNodes(end).has(node))).toEqual([])
+})
 
 const CALM = { seed: 2, plan: { faults: [], operations: [], calm: true }, trace: true } as const
 const listTexts = (svg: string): string[] =>

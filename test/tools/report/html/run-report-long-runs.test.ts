@@ -1,4 +1,3 @@
-// @module-tag long
 import { beforeAll, describe, expect, it } from 'vitest'
 import { at, run, scenario, type Env, type RunResult, type TraceEvent } from 'seedbed'
 import { momentsOf, runReport } from 'seedbed/report'

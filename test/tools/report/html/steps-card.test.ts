@@ -220,20 +220,16 @@ describe('the section "How it happened" of the HTML report', () => {
     expect(violation).toMatchObject({ at: 30, node: 'c1' })
   })
 
-  it(
-    'numbers at most 20 steps of a long run, and links their messages although the trace is partial',
-    { tags: 'long' },
-    async () => {
-      const result = await traced(relay(6_500))
-      const { steps, chain, missing, messages, decisive, violation } = storyOf(runReport(result))
-      expect(missing).not.toEqual([])
-      expect(chain).toHaveLength(1_000)
-      expect(chain.at(-1)[4]).toBe(violation.at)
-      const numbered = steps.filter((step: { number?: number }) => step.number !== undefined)
-      expect(numbered.length).toBeLessThanOrEqual(20)
-      expect(decisive.map((index: number) => messages[index][3])).toContain(violation.at)
-    },
-  )
+  it('numbers at most 20 steps of a long run, and links their messages although the trace is partial', async () => {
+    const result = await traced(relay(6_500))
+    const { steps, chain, missing, messages, decisive, violation } = storyOf(runReport(result))
+    expect(missing).not.toEqual([])
+    expect(chain).toHaveLength(1_000)
+    expect(chain.at(-1)[4]).toBe(violation.at)
+    const numbered = steps.filter((step: { number?: number }) => step.number !== undefined)
+    expect(numbered.length).toBeLessThanOrEqual(20)
+    expect(decisive.map((index: number) => messages[index][3])).toContain(violation.at)
+  })
 
   it.each([
     ['lost message', losesOrder, 10],

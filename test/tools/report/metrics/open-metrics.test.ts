@@ -19,7 +19,7 @@ describe('the OpenMetrics export of a run', () => {
     ['shop', shop, [1, 2, 3]],
     ['resilient-calls', resilientCalls, [1]],
     ['work-queue', workQueue, [1, 2]],
-  ])('has counts that match the trace and history of %s', { tags: 'long' }, async (_name, subject, seeds) => {
+  ])('has counts that match the trace and history of %s', async (_name, subject, seeds) => {
     for (const seed of seeds) {
       const { events, metrics } = countedTwice(
         await run(subject, { seed, trace: true, parameters: { seconds: 4 } }),

@@ -56,7 +56,7 @@ describe('the OpenTelemetry traces of a run', () => {
     ['raft-kv', raftKv],
     ['shop', shop],
     ['resilient-calls', resilientCalls],
-  ])('are valid OTLP and agree with the metrics for %s', { tags: 'long' }, async (_name, subject) => {
+  ])('are valid OTLP and agree with the metrics for %s', async (_name, subject) => {
     const result = await run(subject, { seed: 1, trace: true, parameters: { seconds: 4 } })
     const spans = spansOf(result)
     const byId = new Map(spans.map((span) => [span.spanId, span]))

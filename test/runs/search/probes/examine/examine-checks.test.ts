@@ -86,7 +86,7 @@ function demand(isTrue: boolean) {
   if (!isTrue) throw new Error('wrong')
 }
 
-describe('a campaign has a gap if a check cannot fail', { tags: ['long'] }, () => {
+describe('a campaign has a gap if a check cannot fail', () => {
   it.each<[string, Check, string]>([
     [
       'return in forEach',
@@ -154,7 +154,7 @@ describe('a campaign has a gap if a check cannot fail', { tags: ['long'] }, () =
   })
 })
 
-describe('a pass lists a check as not examined', { tags: ['long'] }, () => {
+describe('a pass lists a check as not examined', () => {
   it.each<[string, Check, string]>([
     [
       'deduplicating objects by identity',
@@ -199,13 +199,12 @@ it.for<[Check, string]>([
   ],
 ])(
   'the data of runs shows that a check cannot fail, whatever its message says (case %#)',
-  { tags: ['long'] },
   async ([check, text]) => {
     expect(await problemsOf(check)).toEqual([expect.stringContaining(text)])
   },
 )
 
-describe('a campaign has no gap "unable to fail"', { tags: ['long'] }, () => {
+describe('a campaign has no gap "unable to fail"', () => {
   it.each<[string, Check]>([
     ['a Set of numbers', ensure('c', ({ office }) => new Set(seats(office)).size === seats(office).length)],
     ['a limit far above the actual values', ensure('c', ({ office }) => office.sales.value.length <= MOST)],

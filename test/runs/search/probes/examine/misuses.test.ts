@@ -1,4 +1,3 @@
-// @module-tag long
 import { expect, it } from 'vitest'
 import { always, callers, type Check, ensure, type Env, invariant, run, scenario, typed } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'

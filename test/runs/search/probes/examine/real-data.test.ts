@@ -98,7 +98,7 @@ const TESTS = {
   },
 }
 
-describe.each(Object.entries(TESTS))('a %s', { tags: ['long'] }, (_, test) => {
+describe.each(Object.entries(TESTS))('a %s', (_, test) => {
   it.each([
     ['a violation', [isOk], undefined, 'the item is bad'],
     ['a violation at the end', [endsOk], undefined, 'the item is bad'],

@@ -66,7 +66,7 @@ async function shrunkPlan(of: Scenario, plan?: Plan): Promise<Plan> {
   return failure.plan
 }
 
-describe('shrinking removes', { tags: 'long' }, () => {
+describe('shrinking removes', () => {
   it.each([
     ['a client', visits(50)],
     ['a client whose operations wait for each other', visits(0)],
