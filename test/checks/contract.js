@@ -154,7 +154,7 @@ const writings = {
   minified: (source) => transformSync(`judge = ${source}`, { minify: true }).code,
   'behind a helper': (source) => `const helper = ${source}; judge = (...given) => helper(...given)`,
   async instrumented(source) {
-    // Only the long tests have this package.
+    // `npm ci` does not install this package.
     const name = 'istanbul-lib-instrument'
     const { createInstrumenter } = await import(name)
     const options = { coverageGlobalScope: 'counters', coverageGlobalScopeFunc: false }

@@ -41,7 +41,7 @@ async function runAlone(scenario: Scenario, seed: number): Promise<RunResult> {
 
 /**
  * Tests each scenario with few runs: two seeds must pass, and one of them must give the same run twice. More stored seeds run only until
- * every required state has been reached. The tests of all scenarios but the first are long tests.
+ * every required state has been reached. All scenarios but the first have the tag `long`.
  */
 export function promises(folder: string, scenarios: readonly Scenario[]): void {
   const kept = new Map<string, readonly number[]>()

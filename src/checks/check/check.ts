@@ -175,6 +175,8 @@ export interface RecoveryRequest {
   readonly operation?: Operation
   /** For a client without a response: the number of operations that it attempted during the recovery phase. */
   readonly attempts?: number
+  /** For a client without a response: the last error or refusal that one of these operations ended with. @internal */
+  readonly error?: unknown
   /** For a client without a response: the node to which it last sent a message. */
   readonly contacted?: string
   /** Set if the client's `invoke` returned without completing the operation. `place` is the source line of its first request. @internal */

@@ -156,16 +156,20 @@ function describeDisconnectedServers({ core, servers = [] }: Recovery): string[]
   ]
 }
 
-function describeRequest({ client, answered, operation, attempts = 1, contacted }: RecoveryRequest): string {
+function describeRequest(request: RecoveryRequest): string {
+  const { client, answered, operation, attempts = 1, contacted, error } = request
   if (answered !== undefined) return `${client} received a response at ${answered} ms, after the time limit`
   if (operation === undefined) return `${client} invoked no operation at all`
   const { input, invoked, outcome, output } = operation as Operation<unknown, unknown>
   const what =
     input === null || input === undefined ? '' : ` for ${truncate(describeCall(input, undefined), 80)}`
-  const asked = `${client} asked${attempts === 1 ? '' : ` ${attempts} times, the last time`}${what} at ${invoked} ms`
+  const asked = `${client} asked${attempts === 1 ? '' : ` ${attempts} times, the last time`}${what} at ${Number(invoked.toFixed(3))} ms`
   const contact = contacted === undefined ? '' : `, and last sent a message to ${contacted}`
-  const reason = output === undefined ? '' : ` with ${truncate(formatHistoryValue(output), 80)}`
-  return asked + contact + (outcome === undefined ? '' : `; that ended as "${outcome}"${reason}`)
+  const format = (value: unknown): string => truncate(formatHistoryValue(value), 80)
+  const reason = output === undefined ? '' : ` with ${format(output)}`
+  const earlier =
+    output === undefined && error !== undefined ? `; an earlier request ended with ${format(error)}` : ''
+  return asked + contact + (outcome === undefined ? '' : `; that ended as "${outcome}"${reason}`) + earlier
 }
 
 /** Joins names: `a`, `a and b`, `a, b and c`. */

@@ -9,7 +9,8 @@ import type { SimulationOptions } from './simulation-options.js'
 export type RerunOptions = Pick<SimulationOptions, 'load' | 'isIdle' | 'ignoredChecks' | 'cutOff'>
 export type PlanRerunner = (variation: RerunOptions) => Promise<RunOutcome>
 
-const LOAD_ADVICE = 'If that is intended, give the check { load: true }'
+const LOAD_ADVICE =
+  'Look for a bug first, such as a lost message that nothing repeats. Only if it is intended, give the check { load: true }'
 
 /**
  * Reruns a plan with continued client traffic if a liveness check has missed its deadline. If the rerun passes, a check with `load: true`

@@ -29,7 +29,7 @@ export function createQuorumGap(
   const message = [
     `the check ${check} fails if ${absent.join(' and ')} ${absent.length > 1 ? 'stay' : 'stays'} away after the faults, and nothing states how many of the ${group.length} servers are needed`,
     `If a majority must suffice, add to ${place}: quorum: ${getMajority(group.length)}`,
-    `If all are needed, add: quorum: ${group.length}`,
+    `If all are needed, or a particular one such as a fixed primary, add: quorum: ${group.length}`,
   ].join('\n')
   return { code: 'quorum-not-stated', subject: group[0], message }
 }

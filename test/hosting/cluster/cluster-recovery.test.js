@@ -108,8 +108,8 @@ test.each([
   },
 )
 
-async function judge(servers, checks) {
-  const clients = callers(memberClient({ at: 'any', timeout: 100 }), {
+async function judge(servers, checks, among) {
+  const clients = callers(memberClient({ at: 'any', timeout: 100, among }), {
     count: 1,
     requests: 3,
     request: () => ({ f: 'write' }),
@@ -132,21 +132,26 @@ test.each([
   ['all members', 3, { beside, quorum: 3 }, []],
   ['all members', 3, { beside, quorum: 2 }, ['violation']],
   ['a majority', 2, { beside, quorum: 2 }, []],
-])('a cluster that needs %s (%i), with the options %o, gives %j', async (_, needed, options, reasons) => {
-  const start = ({ peers, send, onMessage }) => {
-    let confirm
-    onMessage((message, from) => (message === 'ask' ? send(from, 'yes') : confirm(from)))
-    return {
-      write: () =>
-        new Promise((resolve) => {
-          const confirmed = new Set()
-          confirm = (from) => confirmed.add(from).size + 1 >= needed && resolve('done')
-          for (const peer of peers) send(peer, 'ask')
-        }),
+  ['a majority with the only member that clients ask', 2, { among: ['n1'] }, []],
+  ['all members', 3, { among: ['n1'] }, ['quorum-not-stated']],
+])(
+  'a cluster that needs %s (%i), with the options %o, gives %j',
+  async (_, needed, { among, ...options }, reasons) => {
+    const start = ({ peers, send, onMessage }) => {
+      let confirm
+      onMessage((message, from) => (message === 'ask' ? send(from, 'yes') : confirm(from)))
+      return {
+        write: () =>
+          new Promise((resolve) => {
+            const confirmed = new Set()
+            confirm = (from) => confirmed.add(from).size + 1 >= needed && resolve('done')
+            for (const peer of peers) send(peer, 'ask')
+          }),
+      }
     }
-  }
-  expect(await judge(cluster(start, options), [recovers({ within: 1500 })])).toEqual(reasons)
-})
+    expect(await judge(cluster(start, options), [recovers({ within: 1500 })], among)).toEqual(reasons)
+  },
+)
 
 test.each([
   ['a copy', ['check-sees-no-change'], (account) => ({ balance: account.balance })],

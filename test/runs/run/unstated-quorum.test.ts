@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { at, callers, type Env, nemesis, recovers, run, scenario, workloadOf } from 'seedbed'
+import { at, callers, type Env, nemesis, recovers, Refusal, run, scenario, workloadOf } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { commitInvariants, Records, transactionClient } from 'seedbed/protocols/atomic-commit'
 import { raft } from 'seedbed/protocols/raft'
@@ -83,4 +83,24 @@ it('a ready protocol states its quorum, and a wrapped one is not blamed without 
     checks: commitInvariants,
   })
   expect(await judge(wrapped)).toEqual(['quorum-not-stated'])
+})
+
+it('a failed recovery shows the last refusal, also if the last request is still pending', async () => {
+  const refusing = scenario({
+    name: 'refusing',
+    servers: {
+      count: 1,
+      process: () => ({
+        serve() {
+          throw new Refusal('still recovering')
+        },
+      }),
+    },
+    clients: callers(['n1'], { count: 1, requests: 1, request: () => 'write' }),
+    duration: 100,
+    checks: [recovers({ within: 600 })],
+  })
+  expect((await run(refusing, { seed: 0 })).violations[0].message).toMatch(
+    /the last time for "write" at \d+(\.\d{1,3})? ms, .*; an earlier request ended with ".*still recovering/,
+  )
 })

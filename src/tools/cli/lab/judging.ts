@@ -51,6 +51,8 @@ export interface PropertyResult {
 export type GraderMessage =
   | { readonly loading: true }
   | { readonly begun: string }
+  /** A run has ended, so the limit on CPU time begins again. */
+  | { readonly ran: true }
   | { readonly judged: PropertyResult }
   /** The reason why grading of the student's solution had to stop. */
   | { readonly stopped: string }
@@ -153,8 +155,8 @@ async function gradeInChildProcess(
         if ('loading' in message) phase = 'loading'
         else if ('begun' in message) phase = 'judging'
         else if ('error' in message) reject(new InputError('lab', message.error))
-        else if (!('judged' in message)) stop(message)
-        else {
+        else if ('stopped' in message || 'unjudged' in message) stop(message)
+        else if ('judged' in message) {
           keep(message.judged)
           if (message.judged.name === task.properties.at(-1)) resolve(undefined)
         }
