@@ -11,7 +11,7 @@ import { UserProject } from './user-project.js'
 const RECORDED = [
   { name: 'ready-raft', verdict: 'pass', runs: 39, callsPerEvent: 246 },
   { name: 'election', verdict: 'fail', runs: 54, callsPerEvent: 313 },
-  { name: 'cluster', verdict: 'pass', runs: 42, callsPerEvent: 407 },
+  { name: 'cluster', verdict: 'pass', runs: 44, callsPerEvent: 394 },
 ]
 const TOLERANCE = 0.03
 

@@ -168,26 +168,30 @@ function freezeAndHashObject(value: object, hash: number, depth: number): number
     if (typeof field === 'number') hash = hashNumber(hash, field, add)
     else if (typeof field === 'string') hash = add(hash, hashString(field) ^ typeWords.string)
     else hash = freezeAndHashValue(field, hash, depth + 1)
-    names = addName(names, key)
+    const { length } = key
+    const last = key.charCodeAt(length - 1)
+    if (typeWords === WORDS) {
+      const slot = ((key.charCodeAt(0) * 31 + last) * 31 + length) & (NAME_SLOTS - 1)
+      // This is `mix`, without a call for each field.
+      names = Math.imul(
+        names ^ (recentNames[slot] === key ? recentHashes[slot] : storeName(key, slot)),
+        0x9e3779b1,
+      )
+      names ^= names >>> 15
+    } else names = Math.imul(names, 31) + (length << 8) + last
   }
   Object.freeze(value)
   return add(hash, names)
 }
 
-/** The hashes of recent field names, by their length and last letter. Comparing a name costs far less than hashing it. */
-const recentNames = Array.from({ length: 1024 }, () => '')
-const recentHashes = new Int32Array(1024)
+const NAME_SLOTS = 1024
+/** The hashes of recent field names, by their length and their outer letters. Comparing a name costs far less than hashing it. */
+const recentNames = Array.from({ length: NAME_SLOTS }, () => '')
+const recentHashes = new Int32Array(NAME_SLOTS)
 
-function addName(names: number, name: string): number {
-  const { length } = name
-  const last = name.charCodeAt(length - 1)
-  if (typeWords !== WORDS) return Math.imul(names, 31) + (length << 8) + last
-  const slot = ((length << 5) ^ last) & 1023
-  if (recentNames[slot] !== name) {
-    recentNames[slot] = name
-    recentHashes[slot] = hashString(name)
-  }
-  return mix(names, recentHashes[slot])
+function storeName(name: string, slot: number): number {
+  recentNames[slot] = name
+  return (recentHashes[slot] = hashString(name))
 }
 
 function hashBytes(bytes: Uint8Array, hash: number): number {

@@ -119,9 +119,9 @@ function isUnchanged(value: unknown, copy: unknown): boolean {
   if (typeof copy !== 'object' || copy === null) return false
   if (Array.isArray(value)) return Array.isArray(copy) && isArrayUnchanged(value, copy)
   const restore = (copy as PackedFields)[RESTORE_KEY] as PackedFields | undefined
-  if (Object.getPrototypeOf(value) !== (restore ? restore[PROTOTYPE_KEY] : Object.getPrototypeOf(copy)))
-    return false
-  if (isUint8Array(value)) return areSameBytes(value, copy as Uint8Array)
+  const prototype: unknown = Object.getPrototypeOf(value)
+  if (prototype !== (restore ? restore[PROTOTYPE_KEY] : Object.getPrototypeOf(copy))) return false
+  if (prototype !== Object.prototype && isUint8Array(value)) return areSameBytes(value, copy as Uint8Array)
   const keys = Object.keys(copy)
   let i = 0
   for (const key in value) {
