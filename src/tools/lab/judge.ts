@@ -79,8 +79,6 @@ export interface JudgeOptions {
   readonly shrink?: boolean
   /** Makes shrinking as thorough as in a test, and is called after each of its runs. @internal */
   readonly onShrinking?: ((runs: number) => void) | undefined
-  /** Is called after each run of a seed. @internal */
-  readonly onRun?: () => void
   /** Loads the solution of the staff. An error of a test costs points if this solution passes the same run. Default: that of the property's lab. @internal */
   readonly staff?: Lab['staff']
 }
@@ -134,7 +132,6 @@ async function judgeRuns(
     // The effects of a solution do not depend on the values that the seed determines.
     for (const trial of trialsOf(first, server, index === 0 ? CRASH_POINTS : 0)) {
       const result = await run(trial.scenario, runOf(index))
-      options.onRun?.()
       for (const doubt of result.doubts ?? []) {
         if (!doubts.has(doubt)) printWarning(`seedbed: ${doubt}`)
         doubts.add(doubt)

@@ -4,6 +4,9 @@ import { toMicros } from '../../engine/kernel/time.js'
 /** The limits of a solution. A step is a call of one of its functions, or a round of one of its loops. */
 const MOST = { event: 1_000_000, property: 200_000_000 }
 
+/** The number of events between two calls of `onProgress`. */
+const EVENTS_PER_PROGRESS = 50_000
+
 /** The cost of work for each item of its data, in about the time that copying one item of an array takes. */
 const COSTS = { copy: 1, collect: 30, encode: 50, clone: 300 }
 
@@ -57,6 +60,9 @@ export class Steps {
    * loop within the event that wakes it, and ends it at a crash.
    */
   hasAsyncCode = false
+  /** Is called now and then while events end. A solution with short intervals has many cheap events, and is not stuck. */
+  onProgress: (() => void) | undefined
+  private events = 0
   private steps = 0
   /** The steps and all other work so far, in steps. */
   private effort = 0
@@ -196,6 +202,7 @@ export class Steps {
   }
 
   private beginEvent(input: Input): void {
+    if (++this.events % EVENTS_PER_PROGRESS === 0) this.onProgress?.()
     this.input = input
     this.eventStart = this.steps
     this.effortBeforeEvent = this.effort

@@ -100,3 +100,17 @@ it.each([
 ])('the cause of a syntax error in %j is in line %i', (code, line) => {
   expect(findCause(code, { message: '', line: 99 }).line).toBe(line)
 })
+
+it('many cheap events count as progress, and the loop of one event does not', () => {
+  const steps = new Steps()
+  let reports = 0
+  steps.onProgress = () => reports++
+  const counter = steps.createCounter('/mine.js')
+  const receive = (calls: number) => Array.from({ length: calls }, () => counter.call())
+  const server = steps.counted(() => ({ receive }))({} as Env) as unknown as { receive: typeof receive }
+  steps.beginProperty()
+  server.receive(200_000)
+  expect(reports).toBe(0)
+  for (let i = 0; i < 100_000; i++) server.receive(1)
+  expect(reports).toBe(2)
+})

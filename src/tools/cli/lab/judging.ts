@@ -51,8 +51,8 @@ export interface PropertyResult {
 export type GraderMessage =
   | { readonly loading: true }
   | { readonly begun: string }
-  /** A run has ended, so the limit on CPU time begins again. */
-  | { readonly ran: true }
+  /** The solution has handled many events, so the limit on CPU time begins again. */
+  | { readonly progress: true }
   | { readonly judged: PropertyResult }
   /** The reason why grading of the student's solution had to stop. */
   | { readonly stopped: string }

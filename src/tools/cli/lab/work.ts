@@ -36,12 +36,8 @@ async function gradeEachProperty(task: GradingTask, send: SendMessage): Promise<
     if (!(error instanceof InputError)) throw error
     return send({ stopped: formatCliError(error) })
   }
-  const options = {
-    seedOf: createSeedSource(task.secret),
-    output: task.output === true,
-    staff: lab.staff,
-    onRun: () => send({ ran: true }),
-  }
+  solution.steps.onProgress = () => send({ progress: true })
+  const options = { seedOf: createSeedSource(task.secret), output: task.output === true, staff: lab.staff }
   let { report } = task
   let isFirst = true
   for (const property of propertiesOf(lab).filter(({ name }) => task.properties.includes(name))) {

@@ -1,6 +1,6 @@
 /**
  * The process that grades one solution. A worker thread runs it, while the main thread enforces the memory and CPU limits. CPU
- * time depends on the machine, so it is limited only for each run, and exceeding it leaves a property ungraded.
+ * time depends on the machine, so its limit begins again after many events, and exceeding it leaves a property ungraded.
  */
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
 import { readOverdueMs } from '../threads/watch.js'
