@@ -42,15 +42,18 @@ describe('the packed library with its services and servers', () => {
       expect(dependencies[name], name).toMatch(/^\d+\.\d+\.\d+$/)
   })
 
-  it('has every page and picture that its pages link to', () => {
+  it('has every page and picture that its pages link to, except the API reference', () => {
     const pages = published.filter((file) => file.endsWith('.md'))
     expect(pages).toEqual(
       expect.arrayContaining(['docs/guides/in-your-tests.md', 'protocols/raft/teaching.md']),
     )
+    // The declarations have the same comments, as docs/README.md tells users. `page-paths.test.ts` checks these links.
+    const isReference = (file: string) => file.startsWith('docs/api/')
+    expect(published.filter(isReference)).toEqual([])
     const broken = pages.flatMap((page) =>
       [...text(page).matchAll(/\]\((?!\w+:|#)([^)\s#]+)|\bsrc="(?!\w+:)([^"]+)"/g)]
         .map(([, link, source]) => posix.join(dirname(page), link ?? source).replace(/\/$/, ''))
-        .filter((target) => !published.includes(target))
+        .filter((target) => !published.includes(target) && !isReference(target))
         .map((target) => `${page} → ${target}`),
     )
     expect(broken).toEqual([])
