@@ -30,7 +30,7 @@ export const describeExcuses = (reached: Readonly<Record<string, number>>): stri
     .map(([name, runs]) => `in ${formatCount(runs, 'run')}, ${name.slice(EXCUSED_PREFIX.length)}`)
     .sort()
 
-/** Ends the checks that assume that no timer fires early. Each still reports what it has found before. */
+/** Stops the checks that assume that no timer fires early. Each still reports its earlier findings. */
 export function removeHooksThatTrustTimers(hooks: Record<HookName, MonitorHook[]>, late: LateFindings): void {
   for (const name of Object.keys(hooks) as HookName[])
     hooks[name] = hooks[name].filter(

@@ -17,7 +17,7 @@ export interface Stretch {
 export const TIME_BETWEEN_PAUSES = 25
 
 const WARP_FACTOR = 4
-/** The greatest share of a stretch that one pause of the warp covers. */
+/** The maximum fraction of a stretch that a single pause of the warp covers. */
 export const PAUSED_SHARE = 1 - 1 / WARP_FACTOR
 const MAX_WARP_WINDOW = 400
 

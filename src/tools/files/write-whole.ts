@@ -27,7 +27,7 @@ export function statOf(path: string): Stats | undefined {
 /** Creates the missing folders of a file. The default folder for failure files ignores itself in git, because reports contain source code. */
 function createFolderOf(path: string): void {
   mkdirSync(dirname(path), { recursive: true })
-  // A folder around the working directory is the user's, whatever its name.
+  // An ancestor of the working directory belongs to the user, even if it has the name of the default folder.
   const names = relative('', dirname(path)).split(sep)
   if (!names.includes(FAILURES)) return
   const file = resolve(names.slice(0, names.lastIndexOf(FAILURES) + 1).join(sep), '.gitignore')

@@ -80,7 +80,7 @@ const DOWN_AFTER_STEPS = 3000
 /** The time that n1 gets to handle a message, ms. */
 const PAUSE = 2
 
-/** The longest time for which n1 runs on after the script, ms. It may repeat many messages that nobody will confirm. */
+/** The maximum time for which n1 keeps running after the script, ms. It may resend many messages that are never confirmed. */
 const AFTERMATH = 500
 
 /** A message that n1 has sent or received, or its crash. @public */

@@ -3,7 +3,7 @@ import { findTies } from '../../history/ties.js'
 import { callModelStep, type Model } from '../model.js'
 import type { Observations } from './observations.js'
 
-/** What one search assumes. */
+/** The assumptions of one search for an order. */
 export interface Assumptions {
   /** The order in which responses list the operations that they observe. Default: any. */
   readonly listing?: 'oldest-first' | 'newest-first'

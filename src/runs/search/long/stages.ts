@@ -10,7 +10,7 @@ const MAX_GROWTH = 600
 /** The burst that a run may have, in events: about 5,000 sends, 125,000 readings of the clock, or 10 MB of state. */
 const MAX_BURST = 5_000
 
-/** What a node catches up on may depend on the outage, so each kind of outage has its own stages. */
+/** Returns the kind of a sketch's outage. Each kind has its own stages, because a node's backlog of work may depend on the outage. */
 const getKind = ({ outage }: Sketch): string =>
   outage?.fault === 'crash' ? `crash ${outage.node}` : `${outage?.fault}`
 

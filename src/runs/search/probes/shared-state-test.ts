@@ -38,7 +38,7 @@ export interface SharedStateFindings {
   /** Whether the compared run also fails with separate variables. */
   readonly failsApart?: boolean
   readonly gaps?: readonly Gap[]
-  /** What the limits of the test have left out. */
+  /** Descriptions of the state that the test skipped because of its limits. */
   readonly notExamined?: readonly string[]
 }
 

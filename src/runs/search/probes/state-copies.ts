@@ -4,7 +4,7 @@ import { captureBindings, type ScopeBreakpoints } from '../reflection/bindings.j
 import { readGlobalVariables, type ServerState } from '../reflection/server-state.js'
 import { type Contents, createGlobalSlot, type Slot } from '../reflection/slots.js'
 
-/** The contents that one server has in the slots. A missing slot has its initial contents. */
+/** One server's contents of each slot. A missing slot has its initial contents. */
 export type StateCopy = Map<Slot, Contents>
 
 /** The number of fields that the whole test may compare or restore. */
