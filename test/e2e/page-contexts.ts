@@ -15,7 +15,7 @@ export const CONTEXTS: readonly (readonly [page: string, part: string, code: str
   ],
   [
     'docs/guides/clusters.md',
-    'raft of',
+    'raft-of-',
     `import { scenario } from 'seedbed'
     import { cluster } from 'seedbed/node'
     import { simTest } from 'seedbed/vitest'
