@@ -2,16 +2,19 @@ import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { type Browser, chromium } from 'playwright-core'
 
-/** The path of Chromium or Chrome; undefined if there is none. */
-export const installed = (process.env.PATH ?? '')
-  .split(delimiter)
-  .flatMap((folder) => ['chromium', 'chromium-browser', 'google-chrome'].map((name) => join(folder, name)))
-  .find((path) => existsSync(path))
+/** Returns the path of the first of these programs that is on the PATH; undefined if there is none. */
+export function findProgram(...names: string[]): string | undefined {
+  const folders = (process.env.PATH ?? '').split(delimiter)
+  return names.flatMap((name) => folders.map((folder) => join(folder, name))).find((path) => existsSync(path))
+}
 
-export function startBrowser(): Promise<Browser> {
+/** The path of the Chromium or Chrome that users have; undefined if there is none. */
+export const fullBrowser = findProgram('chromium', 'chromium-browser', 'google-chrome')
+
+/** The path of the browser for most tests. The headless shell has no windows to draw, so it needs less CPU time. */
+export const installed = findProgram('chromium-headless-shell') ?? fullBrowser
+
+export function startBrowser(executablePath = installed!): Promise<Browser> {
   const args = ['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking']
-  return chromium.launch({
-    executablePath: installed!,
-    args: [...args, '--disable-component-update', '--disable-sync'],
-  })
+  return chromium.launch({ executablePath, args: [...args, '--disable-component-update', '--disable-sync'] })
 }

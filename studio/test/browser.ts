@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib'
 import type { BrowserContext, Page } from 'playwright-core'
 import { root } from '../../scripts/entries.mjs'
 
-export { installed, startBrowser } from '../../test/chromium.js'
+export { findProgram, fullBrowser, installed, startBrowser } from '../../test/chromium.js'
 
 export const studio = `file://${root}dist/studio/studio.html`
 

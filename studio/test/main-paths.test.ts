@@ -11,7 +11,7 @@ import { failureOf } from 'seedbed/search'
 import { mutantNamed, scenarioNamed } from '../../scenarios/by-name.js'
 import { root } from '../../scripts/entries.mjs'
 import { fromHash } from '../../src/tools/report/picture/link.js'
-import { idle, installed, startBrowser, studio } from './browser.js'
+import { fullBrowser, idle, startBrowser, studio } from './browser.js'
 
 const FAILURE = `${root}test/released/failures/raft-stale-reads-reads-without-round-seed-22-be962ecb.json`
 const SHOP = readFileSync(`${root}labs/circuit-breaker/shop.ts`, 'utf8')
@@ -43,7 +43,8 @@ export const lamp = scenario({ ...parts, name: 'lamp', checks: [ensure('starts-o
 `
 const LAMP_PLAN = { faults: [{ fault: 'crash', node: 'n1', at: 10, until: 20 }], operations: [] }
 
-describe.skipIf(installed === undefined)('in a browser', () => {
+// The other tests prefer the headless shell. These use the browser that users have.
+describe.skipIf(fullBrowser === undefined)('in a browser', () => {
   let browser: Browser
   let page: Page
   const errors: string[] = []
@@ -63,7 +64,7 @@ describe.skipIf(installed === undefined)('in a browser', () => {
   }
 
   beforeAll(async () => {
-    browser = await startBrowser()
+    browser = await startBrowser(fullBrowser)
     page = await browser.newPage({ viewport: { width: 1280, height: 720 } })
     page.setDefaultTimeout(60_000)
     page.on('pageerror', ({ message }) => errors.push(message))
