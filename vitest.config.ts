@@ -34,6 +34,7 @@ const inBrowser = [
   'studio/test/main-paths.test.ts',
   'studio/test/inspector.test.ts',
   'studio/test/report-page.test.ts',
+  'studio/test/firefox.test.ts',
   'test/services/races/chromium.test.ts',
 ]
 

@@ -1,31 +1,15 @@
 // @module-tag long
 import type { Browser, Page } from 'playwright-core'
-import { type Env, type Plan, run, type RunResult, scenario, constant } from 'seedbed'
+import { type Env, run, scenario, constant } from 'seedbed'
 import { runReport, toSvg } from 'seedbed/report'
-import { mutants, scenarios } from 'seedbed/scenarios'
+import { scenarios } from 'seedbed/scenarios'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { rerunWithStates } from '../../src/tools/campaign/rerun-with-states.js'
 import { installed, startBrowser } from './browser.js'
+import { runDemo } from './run-demo.js'
 
 const PROJECTOR = { width: 1280, height: 720 }
 const findScenario = (name: string) => scenarios.find((one) => one.name === name)!
-
-/** Returns the shrunk failure that `seedbed demo` shows. */
-function runDemo(): Promise<RunResult> {
-  const subject = findScenario('raft-stale-reads')
-  const mutant = mutants.find(({ name, family }) => family === 'raft' && name === 'reads-without-round')!
-  const plan: Plan = {
-    faults: [{ at: 100, fault: 'partition', shape: 'custom', groups: [['n1'], ['n2', 'n3', 'n4', 'n5']] }],
-    operations: [
-      { id: 1, client: 'c3', at: 200, input: { f: 'put', key: 'k0', value: 'a' } },
-      { id: 2, client: 'c1', at: 240, input: { f: 'get', key: 'k0' } },
-    ],
-    duration: 248,
-    chanceOf: 2,
-    calm: true,
-  }
-  return rerunWithStates({ scenario: subject, mutant }, { seed: 22, parameters: {}, plan })
-}
 
 /** Two servers greet n2, and both messages arrive at the same time. */
 const greetings = scenario({
