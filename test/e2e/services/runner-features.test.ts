@@ -25,8 +25,9 @@ import { cluster } from 'seedbed/node'
 import { assertPasses } from 'seedbed/test'
 ${more}
 const checks = [ensure('small', ({ n1 }) => ${check})]
+const untested = ['check-sees-no-change:small']
 test('a', { timeout: 100_000 }, () =>
-  assertPasses(scenario({ name: 'a', servers: ${servers}, duration: 50, checks }), { seeds: 1, store: false }))`
+  assertPasses(scenario({ name: 'a', servers: ${servers}, duration: 50, checks, untested }), { seeds: 1, store: false }))`
 
 const LOADED = "cluster(async ({ loadModule }) => ({ ...(await loadModule('./server.cjs')).default }))"
 

@@ -58,7 +58,9 @@ describe('the nodes of Maelstrom', () => {
     const digestOf = async (stored: typeof plan) =>
       (await run(starting('date'), { seed: 1, plan: stored })).digest
     expect(await digestOf(plan)).toBe(digest)
-    expect(await digestOf(staggered)).toBe(await digestOf({ ...plan, legacy: ['logs-in-digest'] }))
+    expect(await digestOf(staggered)).toBe(
+      await digestOf({ ...plan, legacy: ['logs-in-digest', 'coarse-digest'] }),
+    )
     const equal = upgradePlan({ ...plan, software: {} })
     const old = await run(starting('date'), { seed: 1, plan: equal, trace: true })
     expect(timesOf(old, 'init')).toEqual([0, 0, 0])
