@@ -150,14 +150,27 @@ it('seedbed mutants --plant rejects a scenario that already fails, and a file th
 
 it('a passing simTest prints a summary of its runs and, with lines: true, the unreached source lines', async () => {
   project.write(
-    'store.test.ts',
-    `import { simTest } from 'seedbed/vitest'
+    'lucky.ts',
+    `import { story } from 'seedbed'
 import store from './store.js'
-simTest(store, { seeds: 25 })
-simTest('lucky', store, { seeds: 20, lines: true }, async (sim) => {
+export default story(store, async (sim) => {
   sim.assume(sim.random.chance(0.5))
   await sim.ask('c1', { f: 'read' })
-})
+})`,
+  )
+  project.write(
+    'store.test.ts',
+    `import { expect, it } from 'vitest'
+import { story } from 'seedbed'
+import { assertPasses } from 'seedbed/test'
+import { simTest } from 'seedbed/vitest'
+import lucky from './lucky.js'
+import store from './store.js'
+simTest(store, { seeds: 25 })
+simTest('lucky', lucky, { seeds: 20, lines: true })
+it('script', { timeout: 100_000 }, () =>
+  expect(assertPasses(story(store, (sim) => sim.ask('c1', { f: 'write', value: 'x' })), { seeds: 1, lines: true }))
+    .rejects.toThrow('export story(scenario, script) there'))
 simTest('further', store, { seeds: 1, furtherFaults: 1 }, (sim) => sim.ask('c1', { f: 'write', value: 'x' }))
 `,
   )

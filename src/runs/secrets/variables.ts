@@ -65,7 +65,7 @@ export const listDeclaredVariables = (): Variable[] => [
 
 export const getVariablesVersion = (): number => state.version
 
-function copyEnvironment(): Environment {
+export function copyEnvironment(): Environment {
   try {
     return { ...host?.env }
   } catch (error) {

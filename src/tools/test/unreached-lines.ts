@@ -15,7 +15,7 @@ export async function reportUnreachedLines({ job }: TestContext, result: Campaig
   if (subject === undefined)
     throw new InputError(
       'lines',
-      `needs a module that exports the scenario, because it compiles that code itself, but ${job.source.obstacle}. Move the scenario to its own module, or remove this option`,
+      `needs a module that exports the scenario, because it compiles that code itself, but ${job.source.obstacle}. Move the scenario to its own module, or remove this option. For a test with a script, export story(scenario, script) there`,
     )
   const unreached = await findUnreachedLines(subject, result).catch((error: Error) => {
     throw new InputError('lines', error.message)

@@ -13,6 +13,7 @@ import {
   type ScenarioOptions,
   serverIds,
 } from '../../scenario/index.js'
+import { copyEnvironment } from '../../secrets/variables.js'
 import { ReachableState, type Root } from './reachable-state.js'
 import { ScopeInspector } from './scopes.js'
 import type { Contents, Slot } from './slots.js'
@@ -32,7 +33,9 @@ export function readGlobalVariables(): Map<string, GlobalVariable> {
     ...[...readAssignedGlobals()].map(
       ([key, value]) => [`globalThis.${key}`, [globalThis, key, value]] as const,
     ),
-    ...Object.entries(env).map(([key, value]) => [`process.env.${key}`, [env, key, value]] as const),
+    ...Object.entries(copyEnvironment()).map(
+      ([key, value]) => [`process.env.${key}`, [env, key, value]] as const,
+    ),
   ])
 }
 
