@@ -17,7 +17,7 @@ describe('seedbed run --report', () => {
     const html = text(path)
     expect(html).toMatch(/^<!doctype html>/)
     // A link to a file would lead nowhere on another machine.
-    expect(html.match(/<\w+[^>]+(?:src|href)="(?!#)/g)).toBeNull()
+    expect(html.match(/<\w+[^>]+(?:src|href)="(?!#|data:,")/g)).toBeNull()
     expect(html.replaceAll('http://www.w3.org/2000/svg', '')).not.toMatch(/https?:|@import|url\((?!#)/)
   })
 })
