@@ -103,6 +103,8 @@ export class StateCopies implements BatchHooks {
   }
 
   private findChanges(): void {
+    // The current run may still have many events.
+    if (this.isExhausted) return
     this.credit = this.unchangedSize = 0
     this.unchanged = this.unchanged.filter((slot) => {
       const isSame = slot.initial.isSame()

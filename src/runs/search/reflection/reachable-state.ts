@@ -122,7 +122,7 @@ export class ReachableState {
   /** Returns whether an object belongs to Node, a test runner or the simulator. Its fields may depend on state that cannot be restored. */
   private isOpaque(object: object): boolean {
     if (ArrayBuffer.isView(object)) return false
-    const isOfRealm = ['globalThis', 'process', 'console'].some(
+    const isOfRealm = ['globalThis', 'process', 'console', 'performance'].some(
       (key) => Reflect.get(globalThis, key) === object,
     )
     return (
