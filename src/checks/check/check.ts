@@ -175,7 +175,7 @@ export interface RecoveryRequest {
   readonly operation?: Operation
   /** For a client without a response: the number of operations that it attempted during the recovery phase. */
   readonly attempts?: number
-  /** For a client without a response: the last error or refusal that one of these operations ended with. @internal */
+  /** For a client without a response: the error or refusal of its latest unsuccessful operation. @internal */
   readonly error?: unknown
   /** For a client without a response: the node to which it last sent a message. */
   readonly contacted?: string
