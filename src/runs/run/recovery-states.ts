@@ -28,7 +28,9 @@ export function describeLastRequest(
     .operations()
     .filter(({ process, completed = from }) => completed >= from && String(process).split('.')[0] === id)
   const operation = attempts.at(-1)
-  const error = attempts.findLast(({ outcome, output }) => outcome !== 'ok' && output !== undefined)?.output
+  const error: unknown = attempts.findLast(
+    ({ outcome, output }) => outcome !== 'ok' && output !== undefined,
+  )?.output
   const node = world.nodeNamed(id)
   const contacted = world.nodes[node.contacted]?.id
   const hasReturned = node.ignoredResult && operation !== undefined && operation.outcome === undefined

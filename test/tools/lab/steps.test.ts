@@ -106,8 +106,11 @@ it('many cheap events count as progress, and the loop of one event does not', ()
   let reports = 0
   steps.onProgress = () => reports++
   const counter = steps.createCounter('/mine.js')
-  const receive = (calls: number) => Array.from({ length: calls }, () => counter.call())
-  const server = steps.counted(() => ({ receive }))({} as Env) as unknown as { receive: typeof receive }
+  function receive(calls: number): void {
+    for (let i = 0; i < calls; i++) counter.call()
+  }
+  const create = steps.counted(() => ({ receive })) as (env: object) => { receive: typeof receive }
+  const server = create({})
   steps.beginProperty()
   server.receive(200_000)
   expect(reports).toBe(0)
