@@ -28,6 +28,15 @@ const of = (strategy: string, seed: number, of: Scenario = small) => run(of, { s
 const essence = ({ digest, plan, verdict }: RunResult) =>
   JSON.stringify({ digest, plan: { ...plan, legacy: undefined }, verdict })
 
+/** Returns the essence of a run with the digest that stored strategies keep. */
+async function coarseEssence(result: RunResult, subject: Scenario = small): Promise<string> {
+  const { digest } = await run(subject, {
+    seed: result.seed,
+    plan: { ...result.plan, legacy: ['coarse-digest'] },
+  })
+  return essence({ ...result, digest })
+}
+
 describe.each(strategies)('the strategy $name', ({ name }) => {
   it('gives a seed the same run, regardless of which seeds ran before', async () => {
     const alone: string[] = []
@@ -110,7 +119,7 @@ describe('the portfolio strategy', () => {
       members.set(member, [...(members.get(member) ?? []), seed])
       const result = await run(small, { seed })
       expect([result.strategy, result.plannedBy]).toEqual(['portfolio', member])
-      expect(essence(await of('portfolio-2', seed))).toBe(essence(result))
+      expect(essence(await of('portfolio-2', seed))).toBe(await coarseEssence(result))
       if (member !== 'guided') expect(essence(await of(member, seed))).toBe(essence(result))
     }
     // Seeds that are written down somewhere mean what they have always meant.
@@ -122,7 +131,9 @@ describe('the portfolio strategy', () => {
     const members = new Set<string | undefined>()
     for (let seed = 150; seed < 160; seed++) {
       members.add(memberOf(portfolio, seed).name)
-      expect(essence(await run(few, { seed }))).toBe(essence(await of('portfolio-1', seed, few)))
+      expect(await coarseEssence(await run(few, { seed }), few)).toBe(
+        essence(await of('portfolio-1', seed, few)),
+      )
       expect(portfolio.teaches!(seed)).toBe(false)
     }
     expect(members).toEqual(
