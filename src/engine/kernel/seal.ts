@@ -171,12 +171,10 @@ function freezeAndHashObject(value: object, hash: number, depth: number): number
     const { length } = key
     const last = key.charCodeAt(length - 1)
     if (typeWords === WORDS) {
-      const slot = ((key.charCodeAt(0) * 31 + last) * 31 + length) & (NAME_SLOTS - 1)
+      const slot = (key.charCodeAt(0) * 961 + last * 31 + length) & 1023
+      if (recentNames[slot] !== key) recentHashes[slot] = hashString((recentNames[slot] = key))
       // This is `mix`, without a call for each field.
-      names = Math.imul(
-        names ^ (recentNames[slot] === key ? recentHashes[slot] : storeName(key, slot)),
-        0x9e3779b1,
-      )
+      names = Math.imul(names ^ recentHashes[slot], 0x9e3779b1)
       names ^= names >>> 15
     } else names = Math.imul(names, 31) + (length << 8) + last
   }
@@ -184,15 +182,9 @@ function freezeAndHashObject(value: object, hash: number, depth: number): number
   return add(hash, names)
 }
 
-const NAME_SLOTS = 1024
 /** The hashes of recent field names, by their length and their outer letters. Comparing a name costs far less than hashing it. */
-const recentNames = Array.from({ length: NAME_SLOTS }, () => '')
-const recentHashes = new Int32Array(NAME_SLOTS)
-
-function storeName(name: string, slot: number): number {
-  recentNames[slot] = name
-  return (recentHashes[slot] = hashString(name))
-}
+const recentNames = Array<string>(1024).fill('')
+const recentHashes = new Int32Array(1024)
 
 function hashBytes(bytes: Uint8Array, hash: number): number {
   hasEverHashedBytes = foundBytes = true
