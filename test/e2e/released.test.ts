@@ -29,6 +29,7 @@ describe('seedbed run --resume with a journal from an earlier release', () => {
     'journal-684f63f6',
     'journal-be962ecb',
     'journal-2.0.0',
+    'journal-3.0.0',
   ])('skips the seeds recorded in %s, and runs the rest', async (journal) => {
     copyFileSync(join(released, journal), join(cwd, journal))
     const args = ['run', 'raft-kv', '--seeds', '42', '--workers', '1', '--resume', journal, '--json']

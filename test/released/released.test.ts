@@ -23,13 +23,13 @@ describe('released: failure files', () => {
     const scenario = scenarios.find(({ name }) => name === failure.scenario)
     const mutant = mutants.find(({ name }) => name === failure.mutant)
     expect([scenario?.name, mutant?.name]).toEqual([failure.scenario, failure.mutant])
-    const same = /-(2\.0\.0|bd392064)\.json$/.test(file) && { sameDigest: true }
+    const same = /-(2\.0\.0|bd392064|3\.0\.0)\.json$/.test(file) && { sameDigest: true }
     expect(await replay(failure, scenario!, mutant)).toMatchObject({ reproduced: true, ...same })
   })
 })
 
-it('released: a link of format 8 opens, and violates the same check', async () => {
-  const { subject } = await fromHash(readFileSync(here('link-2.0.0'), 'utf8').trim())
+it.each(['link-2.0.0', 'link-3.0.0'])('released: %s opens, and violates the same check', async (file) => {
+  const { subject } = await fromHash(readFileSync(here(file), 'utf8').trim())
   const mutant = mutants.find(({ name }) => name === subject.mutant)!
   const { violations } = await run(raftStaleReads, {
     seed: subject.seed,

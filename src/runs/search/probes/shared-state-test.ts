@@ -111,7 +111,8 @@ export class SharedStateTest {
         `seedbed may have restored only a part of the servers' variables, but it seems that ${this.toViolation(doubtful).violation!.message}`,
       )
     const { reachable } = this.state
-    const large = [...new Set(copies.tooLarge.map(describeVariable))].slice(0, MAX_NAMED_VARIABLES)
+    const tooLarge = [...copies.tooLarge, ...(reachable?.truncated ?? [])]
+    const large = [...new Set(tooLarge.map(describeVariable))].slice(0, MAX_NAMED_VARIABLES)
     const notExamined = [
       reachable === undefined && 'shared modules, because this runtime has no inspector',
       reachable?.isPartial &&

@@ -214,7 +214,7 @@ class BytesSnapshot implements ObjectSnapshot {
   }
 }
 
-function isBinary(object: object): object is BinaryData {
+export function isBinary(object: object): object is BinaryData {
   return ArrayBuffer.isView(object) || isArrayBuffer(object)
 }
 

@@ -8,7 +8,7 @@ import { isExternal } from '../../scenario/external.js'
 import type { Binding } from './bindings.js'
 import { findScope, getSource, isCoverageCounter, isNative, listAssigned, listWords } from './closures.js'
 import { isSpy } from './exported-state.js'
-import { SnapshotBudget, takeSnapshot } from './object-snapshot.js'
+import { isBinary, SnapshotBudget, takeSnapshot } from './object-snapshot.js'
 import type { Outliving } from './outer-state.js'
 import { isModule, readExport, type ScopeInspector, type ScopeVariables } from './scopes.js'
 import {
@@ -51,6 +51,8 @@ export class ReachableState {
   readonly bindings: Binding[] = []
   /** The objects that `external` has declared. They are not searched. */
   readonly externals: Root[] = []
+  /** The objects of which only the first entries were read. */
+  readonly truncated: Outliving[] = []
   /** Whether a limit has ended the search. */
   isPartial = false
   hasUserCode = false
@@ -179,6 +181,7 @@ export class ReachableState {
   private addSlot(object: object, label: Outliving): readonly (readonly [unknown, unknown])[] {
     const isCollection = isMap(object) || isSet(object)
     const contents = takeSnapshot(object, this.allowance)
+    if (!contents.isWhole && !isBinary(object)) this.truncated.push(label)
     if (isCollection || !Object.isFrozen(object)) this.slots.push(createObjectSlot(label, object, contents))
     // A snapshot has neither symbols nor the fields of a collection.
     const keys = isCollection ? Reflect.ownKeys(object) : Object.getOwnPropertySymbols(object)

@@ -124,6 +124,26 @@ describe('the test for shared state', () => {
       'shared state in table of sharing.test.ts, which is too large to restore',
     ])
   })
+
+  it('lists a large object whose first entries never change', async () => {
+    const seats = Array.from({ length: 15_000 }, () => ({ holder: '' }))
+    expect((await judge((_, id) => (seats[14_000].holder ||= id))).notExamined).toEqual([
+      'shared state in seats of sharing.test.ts, which is too large to restore',
+    ])
+  })
+
+  it('still reports a violation beside a large constant', async () => {
+    const squares = Array.from({ length: 15_000 }, (_, i) => i * i)
+    let total = 0
+    expect(await judge((n) => (total += 1 + squares[n]))).toMatchObject(carries('total'))
+  })
+
+  it("does not search the window behind jsdom's performance", async () => {
+    const clock = { now: performance.now.bind(performance), window: Array.from({ length: 15_000 }) }
+    vi.stubGlobal('performance', clock)
+    onTestFinished(() => void vi.unstubAllGlobals())
+    expect((await judge(() => typeof clock.now)).notExamined ?? []).toEqual([])
+  })
 })
 
 it.each([
