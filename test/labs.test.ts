@@ -16,6 +16,7 @@ import snapshots from '../labs/raft-snapshots/lab.js'
 import shards from '../labs/shards/lab.js'
 import hunt from '../labs/bug-hunt/lab.js'
 import { Check as FirstCheck } from '../labs/bug-hunt/check.js'
+import { waits } from './tools/lab/fixtures/rules/mutants.js'
 
 /** `seedbed lab NAME --self-test` also judges all servers together and the rules of earlier labs, and checks that mistakes keep the other points. */
 const quickOf = (lab: Lab): Property[] =>
@@ -90,6 +91,18 @@ describe.each(labs)('the lab $name', (lab) => {
       expect({ mistake, verdict: await verdictOf(property, server) }).toEqual({ mistake, verdict: 'fail' })
     }
   })
+})
+
+it.each([
+  ['goes back to the last common entry', log],
+  ['sends commands to the followers', log],
+  ['carries out commands', store],
+  ['sends a snapshot instead of old entries', snapshots],
+])('the property "%s" accepts a heartbeat in each millisecond', async (name, lab) => {
+  const { solution } = await lab.staff!()
+  const quick = waits((timer, ms) => (timer === 'heartbeat' ? 1 : ms))(solution as never)
+  const property = propertiesOf(lab).find((one) => one.name === name)!
+  expect(await verdictOf(property, quick)).toBe('pass')
 })
 
 it('the bug-hunt lab requires a check that reports the faulty Raft but not the correct one', async () => {

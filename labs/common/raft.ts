@@ -1,5 +1,5 @@
 import { type Lab, type Part, type Said, type Talk } from 'seedbed/lab'
-import { CROWD } from './large'
+import { answeringAll, CROWD } from './large'
 import {
   asking,
   conversation,
@@ -129,6 +129,12 @@ export const appended = (term: number, matchIndex: number, success = true) => ({
   success,
   matchIndex,
 })
+
+/** Lets a follower with an empty log refuse. It drops its unread messages, or it would fall behind a leader that repeats quickly. */
+export async function refuse(talk: Talk, from: string, term: number): Promise<void> {
+  await talk.forget()
+  await talk.send(from, appended(term, 0, false))
+}
 
 /** Sends a leader's message to n1 and returns the answer. */
 export async function follow(talk: Talk, from: string, message: object): Promise<Said> {
@@ -261,10 +267,12 @@ export const shownCommand = (fields: object): string =>
 export async function carryOut(talk: Talk, request: object): Promise<unknown> {
   let answer: any
   void talk.ask(request, 1000).then((given) => (answer = given ?? null))
-  while (answer === undefined) {
-    const message = await talk.next('n2', ['appendEntries', 'installSnapshot'], 10)
-    if (message !== undefined) await talk.send('n2', confirmationOf(message))
-  }
+  await answeringAll(
+    talk,
+    (sent) =>
+      sent.to === 'n2' && ['appendEntries', 'installSnapshot'].includes(sent.type) && confirmationOf(sent),
+    () => answer !== undefined,
+  )
   if (answer?.result === undefined)
     talk.broken(
       `a majority has the command ${shownCommand(request)}, and n1 answers ${JSON.stringify(answer)}`,

@@ -20,6 +20,7 @@ import {
   laterTerm,
   leads,
   readAsLeader,
+  refuse,
   replacing,
   rulesOf,
   standsDuring,
@@ -110,7 +111,7 @@ async function snapshotAsLeader(talk: Talk, applied: number): Promise<{ term: nu
     const sent = await talk.next('n3', ['appendEntries', 'installSnapshot'], BEAT)
     if (sent?.snapshot?.lastIncludedIndex > 0) return { term, snapshot: sent!.snapshot }
     if (sent?.prevLogIndex === 0) break
-    await talk.send('n3', appended(term, 0, false))
+    await refuse(talk, 'n3', term)
   }
   return talk.broken(
     `n1 has applied ${applied} entries, n3 has an empty log, and n1 sends it no snapshot`,

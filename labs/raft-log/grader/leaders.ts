@@ -12,6 +12,7 @@ import {
   heartbeat,
   laterTerm,
   propose,
+  refuse,
   replacedCommands,
 } from '../../common/raft'
 import { answerTo, conversation, ever, fromNow, PROMPT, SETTLED, until, type Sent } from '../../common/talk'
@@ -51,7 +52,7 @@ export const leaders: Property[] = [
       for (let tries = 0; tries < 8; tries++) {
         const sent = await talk.next('n3', 'appendEntries', BEAT)
         // A leader may go on as if its entries had arrived, until the follower refuses.
-        if (sent?.prevLogIndex > 0) await talk.send('n3', appended(term, 0, false))
+        if (sent?.prevLogIndex > 0) await refuse(talk, 'n3', term)
         else if (sent?.entries[index - 1]?.term === term) return
       }
       talk.broken(`n3 has not got entry ${index} of term ${term}, and n1 does not send it again`, 'heartbeat')
@@ -80,7 +81,7 @@ export const leaders: Property[] = [
             'appended',
           )
         if (prevLogIndex === 0 && entries.length > 0) fromStart++
-        await talk.send('n2', appended(term, 0, false))
+        await refuse(talk, 'n2', term)
       }
       if (fromStart === 0)
         talk.broken(
