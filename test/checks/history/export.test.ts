@@ -151,6 +151,8 @@ it.each(['json', 'edn'] as const)(
       )
       expect(() => write([value], format, 'output')).toThrow('operation 1: output[0]')
     }
+    expect(() => write(new Map(), format)).toThrow('but got an instance of Map.')
+    expect(() => write([undefined], format)).toThrow('but got a collection that contains undefined.')
     expect(() => [...historyLines([{ ...history[0], input: { f: 'put', type: 'a' } }], format)]).toThrow(
       'input.type',
     )

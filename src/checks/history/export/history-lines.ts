@@ -2,7 +2,7 @@ import { toEDNString, toKeyword } from 'edn-data'
 import type { EDNVal } from 'edn-data/dist/types'
 import { stringify } from 'lossless-json'
 import { isError, isObjectPrototype, isSet, isUint8Array } from '../../../engine/input/any-realm.js'
-import { formatValue, InputError, invalidValue } from '../../../engine/input/index.js'
+import { formatValue, InputError, isObject } from '../../../engine/input/index.js'
 import { isWrittenValueMismatch } from '../import/completion-mismatch.js'
 import { isTransaction } from '../import/history-event.js'
 import { MAX_NESTING_DEPTH } from '../import/nesting.js'
@@ -127,7 +127,17 @@ function toWritableValue(value: unknown, path: string, format: ExportFormat, dep
         Object.entries(value!).map(([name, part]) => [name, convert(part, `.${name}`)]),
       )
   }
-  throw invalidValue(path, `a value that ${format.toUpperCase()} can hold (${WRITABLE[format]})`, value)
+  const expected = `a value that ${format.toUpperCase()} can hold (${WRITABLE[format]})`
+  throw new InputError(path, `${path} must be ${expected}, but got ${describeUnwritable(value)}.`, '')
+}
+
+/** The JSON of such a value would hide what is wrong with it. */
+function describeUnwritable(value: unknown): string {
+  if ((Array.isArray(value) || isSet(value)) && [...value].includes(undefined))
+    return 'a collection that contains undefined'
+  return isObject(value) && !hasOnlyFields(value)
+    ? `an instance of ${value.constructor.name}`
+    : formatValue(value)
 }
 
 const WRITABLE: Record<ExportFormat, string> = {
