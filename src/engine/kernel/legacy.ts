@@ -81,7 +81,8 @@ export const LEGACY_SWITCHES = [
   'unnamed-prepared-rows',
   // The rerun without requests lasts until the time limit of `recovers`.
   'idle-rerun-awaits-clients',
-  // Processes must recover with a majority unless they state a quorum, and the quorum of a nested cluster is ignored.
+  // Processes must recover with a majority unless they state a quorum, even without the only server that a client asks. The quorum of a
+  // nested cluster is ignored.
   'majority-by-default',
   // Checks ignore that a script has fired a timer early, or has held, lost or hastened a message.
   'script-moves-excuse-nothing',

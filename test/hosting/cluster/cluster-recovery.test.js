@@ -133,6 +133,7 @@ test.each([
   ['all members', 3, { beside, quorum: 2 }, ['violation']],
   ['a majority', 2, { beside, quorum: 2 }, []],
   ['a majority with the only member that clients ask', 2, { among: ['n1'] }, []],
+  ['a majority with the only member that clients ask', 2, { among: ['n1'], quorum: 2 }, []],
   ['all members', 3, { among: ['n1'] }, ['quorum-not-stated']],
 ])(
   'a cluster that needs %s (%i), with the options %o, gives %j',

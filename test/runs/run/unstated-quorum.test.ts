@@ -39,12 +39,18 @@ async function judge(subject: Parameters<typeof judgeCampaign>[0]): Promise<stri
   return reasons.map(({ kind, gap }) => gap?.code ?? kind)
 }
 
+const askingN1 = { clients: callers('n1', { count: 1, requests: 2, timeout: 100, request: () => 'write' }) }
+
 describe('identical processes', () => {
   it.each([
     ['need a majority', [], replicas(2)],
     ['need all, and do not say so', ['quorum-not-stated'], replicas(3)],
     ['need all, and say so', [], replicas(3, { quorum: 3 })],
     ['need all, but promise a majority', ['violation'], replicas(3, { quorum: 2 })],
+    ['need a majority, and get requests only at n1', [], replicas(2, {}, askingN1)],
+    ['promise a majority, and get requests only at n1', [], replicas(2, { quorum: 2 }, askingN1)],
+    ['need all, and get requests only at n1', ['quorum-not-stated'], replicas(3, {}, askingN1)],
+    ['break their promise, and get requests only at n1', ['violation'], replicas(3, { quorum: 2 }, askingN1)],
     ['never recover', ['violation'], replicas(4)],
     ['are two, and need both', [], replicas(2, { count: 2 })],
   ])('that %s give %j', async (_, reasons, subject) => expect(await judge(subject)).toEqual(reasons))
