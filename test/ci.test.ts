@@ -92,6 +92,7 @@ describe.skipIf(process.platform !== 'linux')('.ci/run', () => {
     expect(ci([]).calls).not.toMatch(/go-nocgo|bun=|deno=|chromium|firefox|nodejs=/)
     expect(ci(['command']).calls).toMatch(/bun=.*deno=/)
     expect(ci(['services']).calls).toMatch(/go-nocgo/)
+    expect(ci(['outer']).calls).toMatch(/nodejs=/)
   })
 
   it.each(['npm run check:static', 'actionlint *', 'npm ci *', '*build-if-stale*'])(
