@@ -1,5 +1,5 @@
 /**
- * Runs one plan. Most plans need one simulation. The numbered comments give every reason for another one, in order; `judge.ts` has those of
+ * Runs one plan. Most plans need one simulation. The numbered comments give every reason for another one, in order; `campaign/steps/` has those of
  * a campaign. Each simulation enters `PlanRuns`, so one that does not pass counts unless a step exempts it.
  */
 import { intersectUnreached } from '../../engine/kernel/unreached-code.js'

@@ -78,6 +78,17 @@ export interface CampaignJob extends CampaignContext {
     | undefined
 }
 
+/** Returns the options of the searches and probes that run in this thread. */
+export const getProbeOptions = ({
+  code,
+  signal,
+  source,
+}: CampaignContext): CodeUnderTest & Pick<CampaignContext, 'signal'> & Pick<ScenarioSource, 'outer'> => ({
+  ...code,
+  signal,
+  outer: source.outer,
+})
+
 /** Returns whether a campaign runs the standard outages by default. Short campaigns skip them, as do those that continue from a later seed. */
 export const hasOutagesByDefault = ({ seeds, from }: Pick<CampaignJob, 'seeds' | 'from'>): boolean =>
   from === 0 && (typeof seeds !== 'number' || seeds >= DEFAULT_SEEDS)

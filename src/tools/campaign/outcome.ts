@@ -1,4 +1,4 @@
-/** Collects the outcome of a campaign from the facts of its phases and its records. Nothing here runs a scenario or changes its arguments. */
+/** Collects the outcome of a campaign from the facts of its steps and its records. Nothing here runs a scenario or changes its arguments. */
 import type { RunVerdict } from 'seedbed'
 import type { CampaignResult, RunSummary } from 'seedbed/search'
 import { addExtraRefusals, type Review } from '../../runs/search/review-record.js'
@@ -56,7 +56,7 @@ export interface CampaignOutcome {
 export const describeErrorBesideFailure = (error: unknown): string =>
   `The test also has an error, which may be related: ${error instanceof InputError ? error.message : String(error)}`
 
-/** The results of the phases that have run. */
+/** The results of the steps that have run. */
 export interface CampaignFacts extends Pick<CampaignOutcome, 'ended' | 'outages' | 'openGaps'> {
   /** The runs, with the failures that are accepted. */
   readonly whole: CampaignResult

@@ -1,5 +1,5 @@
 import { CampaignSeeds } from '../campaign/campaign-seeds.js'
-import { runCampaign } from '../campaign/judge.js'
+import { runCampaign } from '../campaign/pipeline.js'
 import type { CampaignOutcome } from '../campaign/outcome.js'
 import { describeOpenGaps, formatPassSummary } from '../campaign/pass-line.js'
 import { extrapolate, isLastShard } from '../campaign/shards.js'

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { nemesis, run, scenario } from 'seedbed'
 import { inProduction, programs, visitors } from 'seedbed/node'
 import { CampaignSeeds } from '../../../src/tools/campaign/campaign-seeds.js'
-import { runCampaign } from '../../../src/tools/campaign/judge.js'
+import { runCampaign } from '../../../src/tools/campaign/pipeline.js'
 import { createCampaignJob } from '../../../src/tools/campaign/options.js'
 
 it('with --bail, the standard outages follow the seeds, and their first failure ends the campaign', async () => {

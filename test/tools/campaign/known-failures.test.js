@@ -10,7 +10,7 @@ import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import { isMoreFrequent } from '../../../src/tools/campaign/failure-rate.js'
 import { getFailureId } from '../../../src/runs/run/failure-id.js'
 import { CampaignSeeds } from '../../../src/tools/campaign/campaign-seeds.js'
-import { runCampaign } from '../../../src/tools/campaign/judge.js'
+import { runCampaign } from '../../../src/tools/campaign/pipeline.js'
 import { createCampaignJob } from '../../../src/tools/campaign/options.js'
 import { addAccepted, readAcceptedCauses } from '../../../src/tools/files/accepted.js'
 

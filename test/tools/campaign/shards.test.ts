@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { type Env, ensure, nemesis, type Scenario, scenario } from 'seedbed'
 import { CampaignSeeds } from '../../../src/tools/campaign/campaign-seeds.js'
-import { runCampaign } from '../../../src/tools/campaign/judge.js'
+import { runCampaign } from '../../../src/tools/campaign/pipeline.js'
 import { createCampaignJob } from '../../../src/tools/campaign/options.js'
 
 /** Returns the outcome of a campaign with a small budget, and the seeds that it has run. */

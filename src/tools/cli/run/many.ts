@@ -6,7 +6,7 @@ import { MAX_FAILURE_KINDS, type FoundFailures } from '../../campaign/found-fail
 import type { AcceptedFailures } from '../../campaign/findings.js'
 import type { CampaignJob, CampaignListener } from '../../campaign/job.js'
 import { CampaignSeeds } from '../../campaign/campaign-seeds.js'
-import { deriveInterimOutcome, runCampaign } from '../../campaign/judge.js'
+import { deriveInterimOutcome, runCampaign } from '../../campaign/pipeline.js'
 import { type CampaignFacts, collectOutcome } from '../../campaign/outcome.js'
 import { formatOutageProgress } from '../../campaign/outage-progress.js'
 import type { SavedFailure } from '../../campaign/saved-failure.js'

@@ -1,13 +1,21 @@
 /** Runs further seeds while a campaign has gaps: first those of other shards, and then those after the last. */
-import { addKeySituations } from '../../runs/run/key-situations.js'
-import { preventsCampaignPass } from '../../runs/run/run-result.js'
-import { addRun, type CampaignResult, countKeptRuns } from '../../runs/search/campaign-result.js'
-import { copyCounts, findLastingGaps, type LastingGaps } from '../../runs/search/more-seeds.js'
-import type { Review } from '../../runs/search/review-record.js'
-import { lacksKeySituation } from '../../runs/search/work.js'
-import type { CampaignSeeds } from './campaign-seeds.js'
-import type { CampaignJob } from './job.js'
-import type { AnnotatedRunSummary } from './runs.js'
+import { mergeGaps, toUntestedEntry } from '../../../engine/input/gap.js'
+import { addKeySituations } from '../../../runs/run/key-situations.js'
+import { preventsCampaignPass } from '../../../runs/run/run-result.js'
+import { addRun, type CampaignResult, countKeptRuns } from '../../../runs/search/campaign-result.js'
+import { findCoverageGaps } from '../../../runs/search/coverage-gaps.js'
+import {
+  copyCounts,
+  findLastingGaps,
+  type LastingGaps,
+  listSettledEntries,
+} from '../../../runs/search/more-seeds.js'
+import type { Review } from '../../../runs/search/review-record.js'
+import { lacksKeySituation } from '../../../runs/search/work.js'
+import type { CampaignSeeds } from '../campaign-seeds.js'
+import type { CampaignJob } from '../job.js'
+import type { AnnotatedRunSummary } from '../runs.js'
+import type { Findings, StepFacts } from './step.js'
 
 /** A shard runs up to this many seeds of other shards. */
 const MAX_OTHER_SHARD_SEEDS = 10_000
@@ -19,18 +27,38 @@ const SEEDS_PER_TASK = 5
  * Runs a shard's part of the seeds that a campaign adds for a key situation that no run has reached. If the whole campaign would lack it,
  * each shard does. A run that does not pass counts like an extra run.
  */
-export async function addSecondShare(seeds: CampaignSeeds, own: CampaignResult): Promise<CampaignResult> {
+export async function addSecondShare(seeds: CampaignSeeds, { whole: own }: StepFacts): Promise<Findings> {
   const { job, sampled, from, count } = seeds
-  if (sampled === undefined || own.passed < countKeptRuns(own)) return own
+  if (sampled === undefined || own.passed < countKeptRuns(own)) return {}
   const keySituations = addKeySituations(own.keySituations, sampled.keySituations)
-  if (!lacksKeySituation({ keySituations })) return own
+  if (!lacksKeySituation({ keySituations })) return {}
   const all = copyCounts(own)
   const share = Array.from({ length: count }, (_, i) => from + sampled.seeds + i)
   for (const run of await runSeeds(job, share)) {
     recordRun(seeds, run)
     if (!preventsCampaignPass(run)) addRun(all, run)
   }
-  return all
+  return { whole: all }
+}
+
+/** Runs further seeds while the campaign has a gap. A test of a single seed is exempt, and a quick look only lists such gaps. */
+export async function closeGaps(
+  campaign: CampaignSeeds,
+  { whole, review, gaps = [] }: StepFacts,
+): Promise<Findings> {
+  const { job } = campaign
+  if (job.isSingleSeed) return {}
+  const openGaps = job.addsNoSeeds ? mergeGaps([findCoverageGaps(whole)], listSettledEntries(whole)) : []
+  const untested = [...(whole.untested ?? []), ...openGaps.map(toUntestedEntry)]
+  const further = await measureCoverage(campaign, { ...whole, untested })
+  const warnings = [...(review?.warnings ?? []), ...further.review.warnings]
+  return {
+    review: { ...review, ...further.review, warnings },
+    gaps: [...gaps, ...further.gaps],
+    addedSeeds: further.addedSeeds,
+    openGaps,
+    ...(job.signal.aborted && further.gaps.length > 0 && { ended: 'interrupt' }),
+  }
 }
 
 function recordRun({ job, reviewer: { record } }: CampaignSeeds, run: AnnotatedRunSummary): void {
@@ -41,7 +69,7 @@ function recordRun({ job, reviewer: { record } }: CampaignSeeds, run: AnnotatedR
 }
 
 /** Returns the gaps that remain, and the verdict on the further seeds. Each counts like an extra run, unless another shard reports it. */
-export async function measureCoverage(
+async function measureCoverage(
   campaign: CampaignSeeds,
   own: CampaignResult,
 ): Promise<LastingGaps & { readonly review: Review }> {

@@ -1,26 +1,25 @@
 import { run } from 'seedbed'
 import type { CampaignResult, Failure, RunSummary } from 'seedbed/search'
-import type { Gap } from '../../engine/input/gap.js'
-import { withExemption } from '../../runs/run/run-record.js'
-import { instantiateScenario } from '../../runs/run/scenario-instance.js'
-import { addProbeFindings, countKeptRuns } from '../../runs/search/campaign-result.js'
-import { findDrawnValue } from '../../runs/search/internal.js'
-import { type ImportGuard, withImportGuard } from '../system/import-guard.js'
-import type { CampaignSeeds } from './campaign-seeds.js'
-import { getCurrentTest } from './current-test.js'
-import type { SavedOutage } from './findings.js'
-import type { CampaignJob } from './job.js'
-import { removeAccepted } from './outcome.js'
-import { createMockGuard } from './runner/mocked-imports.js'
+import type { Gap } from '../../../engine/input/gap.js'
+import { withExemption } from '../../../runs/run/run-record.js'
+import { instantiateScenario } from '../../../runs/run/scenario-instance.js'
+import { addProbeFindings, countKeptRuns } from '../../../runs/search/campaign-result.js'
+import { findDrawnValue } from '../../../runs/search/internal.js'
+import { type ImportGuard, withImportGuard } from '../../system/import-guard.js'
+import type { CampaignSeeds } from '../campaign-seeds.js'
+import { getCurrentTest } from '../current-test.js'
+import type { CampaignJob } from '../job.js'
+import { removeAccepted } from '../outcome.js'
+import { createMockGuard } from '../runner/mocked-imports.js'
+import type { Findings, StepFacts } from './step.js'
 
 /** Tests whether servers exchange data through shared variables. If so, that becomes the campaign's only failure. */
-export async function testSharedState(
-  seeds: CampaignSeeds,
-  whole: CampaignResult,
-  outages: readonly SavedOutage[],
-): Promise<CampaignResult> {
+export async function testSharedState(campaign: CampaignSeeds, soFar: StepFacts): Promise<Findings> {
+  return campaign.job.signal.aborted ? {} : { whole: await addSharedState(campaign, soFar) }
+}
+
+async function addSharedState(seeds: CampaignSeeds, { whole, outages }: StepFacts): Promise<CampaignResult> {
   const { job, found, repetition } = seeds
-  if (job.signal.aborted) return whole
   const failed = removeAccepted({ whole, outages }, seeds).result.failures.find(
     ({ verdict, seed }) => verdict === 'fail' && found.kept.has(seed),
   )

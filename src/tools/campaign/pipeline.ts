@@ -1,0 +1,63 @@
+/** Runs the steps of a campaign. Each returns facts, and `collectOutcome` turns them into the verdict. Nothing here prints. */
+import type { Gap } from '../../engine/input/gap.js'
+import { createEmptyResult } from '../../runs/search/campaign-result.js'
+import type { CampaignSeeds } from './campaign-seeds.js'
+import { type CampaignFacts, type CampaignOutcome, collectOutcome } from './outcome.js'
+import { STEPS } from './steps/index.js'
+import type { Step, StepFacts } from './steps/step.js'
+
+/**
+ * Runs a campaign. An error after a violation does not discard it: the outcome then has both.
+ *
+ * @param onStep - receives the facts after each step that has run, for `deriveInterimOutcome`
+ * @param gaps - the gaps that are known before the campaign, such as a stored failure that did not run
+ */
+export async function runCampaign(
+  campaign: CampaignSeeds,
+  onStep?: (facts: CampaignFacts, step: Step) => void,
+  gaps: readonly Gap[] = [],
+): Promise<CampaignOutcome> {
+  const whole = createEmptyResult(campaign.job.code.scenario.name, campaign.from, [])
+  let facts: StepFacts = { whole, outages: [], gaps, ended: 'seeds' }
+  let haveSeedsPassed: boolean | undefined
+  const canRun = ({ needs }: Step): boolean => {
+    if (needs !== 'pass') return needs === undefined || !facts.skipsSeeds
+    haveSeedsPassed ??= isPassOfSeeds(facts, campaign)
+    return haveSeedsPassed && facts.unrepeated === undefined && facts.review?.failed === undefined
+  }
+  try {
+    for (const step of STEPS) {
+      if (!canRun(step)) continue
+      facts = { ...facts, ...(await step.run(campaign, facts)) }
+      onStep?.(facts, step)
+    }
+    return collectOutcome(facts, campaign)
+  } catch (error) {
+    await campaign.found.settle()
+    const { partial } = campaign
+    const outcome =
+      partial && collectOutcome({ whole: partial, outages: facts.outages, ended: 'bail' }, campaign)
+    if (outcome?.verdict !== 'fail' || outcome.worst === undefined) throw error
+    return { ...outcome, error }
+  }
+}
+
+/** Gaps do not count, because later steps may close them. An exhausted budget is a reason of its own if seeds are missing. */
+const isPassOfSeeds = (facts: StepFacts, campaign: CampaignSeeds): boolean =>
+  !facts.skipsSeeds &&
+  !['bail', 'interrupt'].includes(facts.ended) &&
+  collectOutcome(facts, campaign).reasons.every(({ kind }) => kind === 'gap')
+
+/** Returns the outcome to report if the campaign were interrupted now, which is never a pass. Returns undefined before the first run. */
+export function deriveInterimOutcome(
+  campaign: CampaignSeeds,
+  { outages = [], addedIds, unrepeated, review }: Partial<CampaignFacts>,
+): CampaignOutcome | undefined {
+  const { partial: whole, count, job } = campaign
+  if (whole === undefined) return undefined
+  const endingBy = (ended: CampaignFacts['ended']): CampaignOutcome =>
+    collectOutcome({ whole, ended, outages, addedIds, unrepeated, review }, campaign)
+  const complete = endingBy(whole.runs >= count ? 'seeds' : 'bail')
+  const isFinal = complete.verdict === 'fail' && (whole.runs >= count || job.stopsAt !== undefined)
+  return isFinal ? complete : endingBy('interrupt')
+}

@@ -1,0 +1,21 @@
+import type { CampaignSeeds } from '../campaign-seeds.js'
+import type { CampaignFacts } from '../outcome.js'
+import type { SavedSmokeTest } from '../smoke-test.js'
+
+/** What the steps of a campaign have found so far. */
+export interface StepFacts extends CampaignFacts {
+  readonly smokeTest?: SavedSmokeTest | undefined
+  /** Whether the smoke test or an outage has ended the campaign before its first seed. */
+  readonly skipsSeeds?: boolean
+}
+
+/** The facts that a step adds or replaces. */
+export type Findings = Partial<StepFacts>
+
+/** One step of a campaign. It prints nothing, and gives no verdict. */
+export interface Step {
+  readonly name: string
+  /** With `seeds`, the step is skipped if the campaign has ended before them. With `pass`, it is also skipped after a failure. */
+  readonly needs?: 'seeds' | 'pass'
+  readonly run: (campaign: CampaignSeeds, soFar: StepFacts) => Findings | Promise<Findings>
+}

@@ -1,0 +1,63 @@
+import { expect, it } from 'vitest'
+import { type Env, ensure, nemesis, scenario } from 'seedbed'
+import { CampaignSeeds } from '../../../src/tools/campaign/campaign-seeds.js'
+import { createCampaignJob } from '../../../src/tools/campaign/options.js'
+import { runCampaign } from '../../../src/tools/campaign/pipeline.js'
+import { STEPS } from '../../../src/tools/campaign/steps/index.js'
+
+/** Runs a campaign of servers that must stay younger than a limit. Returns its verdict, and the steps that it has skipped. */
+async function judge(limit: number, { seeds = 5, signal = { aborted: false } } = {}) {
+  const process = (env: Env) => ({
+    age: 0,
+    start: () => env.setTimer('tick', 20),
+    timeout() {
+      this.age = env.now()
+      this.start()
+    },
+  })
+  const subject = scenario({
+    name: 'ages',
+    servers: { count: 2, process },
+    faults: nemesis({ only: ['crash'] }),
+    duration: 100,
+    checks: [ensure('young', ({ n1 }) => n1.age < limit)],
+  })
+  const job = await createCampaignJob(subject, { seeds, shrink: 0, signal }, undefined)
+  const skipped = new Set(STEPS.map(({ name }) => name))
+  const { verdict, worst } = await runCampaign(await CampaignSeeds.of(job), (_, { name }) =>
+    skipped.delete(name),
+  )
+  await job.source.close()
+  return { verdict, check: worst?.failure.violation.check, skipped: [...skipped] }
+}
+
+const AFTER_PASS = [
+  'repetition',
+  'second share',
+  'checks',
+  'majorities',
+  'long runs',
+  'extra runs',
+  'further seeds',
+]
+
+it('a passing campaign runs every step', async () => {
+  expect(await judge(1e12)).toEqual({ verdict: 'pass', check: undefined, skipped: [] })
+})
+
+it('a failed seed skips the steps that test a pass', async () => {
+  expect(await judge(50)).toEqual({ verdict: 'fail', check: 'young', skipped: AFTER_PASS })
+})
+
+it('an interrupt skips these steps too, and is no pass', async () => {
+  const { verdict, skipped } = await judge(1e12, { signal: { aborted: true } })
+  expect([verdict, skipped]).toEqual(['undecided', AFTER_PASS])
+})
+
+it('the failure of a long run is stored, and no further seed follows it', async () => {
+  expect(await judge(20_000, { seeds: 100 })).toEqual({
+    verdict: 'fail',
+    check: 'young',
+    skipped: ['further seeds'],
+  })
+})
