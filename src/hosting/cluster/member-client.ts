@@ -152,7 +152,7 @@ class MemberClient implements ClientProcess {
   ) {}
 
   get anyOf(): readonly NodeId[] {
-    return this.members
+    return this.members.length > 0 ? this.members : this.options.among
   }
 
   get hasGivenUp(): boolean {

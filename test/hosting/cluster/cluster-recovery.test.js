@@ -121,6 +121,18 @@ async function judge(servers, checks, among) {
   return reasons.map(({ kind, gap }) => gap?.code ?? kind)
 }
 
+test('the only member that a client may ask recovers, also before its first request', async () => {
+  const subject = scenario({
+    name: 'entry',
+    servers: cluster(() => ({ write: () => 'done' }), { quorum: 2 }),
+    clients: callers(memberClient({ at: 'any', among: ['n1'] }), { request: () => ({ f: 'write' }) }),
+    duration: 10,
+    checks: [recovers({ within: 1500 })],
+  })
+  for (let seed = 0; seed < 20; seed++)
+    expect((await run(subject, { seed, plan: { faults: [], operations: [] } })).violations).toEqual([])
+})
+
 const beside = { db: () => ({}) }
 
 test.each([

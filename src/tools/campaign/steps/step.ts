@@ -2,7 +2,7 @@ import type { CampaignSeeds } from '../campaign-seeds.js'
 import type { CampaignFacts } from '../outcome.js'
 import type { SavedSmokeTest } from '../smoke-test.js'
 
-/** What the steps of a campaign have found so far. */
+/** The results of the steps that have run. */
 export interface StepFacts extends CampaignFacts {
   readonly smokeTest?: SavedSmokeTest | undefined
   /** Whether the smoke test or an outage has ended the campaign before its first seed. */
